@@ -32,6 +32,7 @@ mod evaluator;
 mod fingerprint;
 mod heap;
 mod ir;
+mod itf_types;
 mod learned;
 mod library;
 mod liveness;
@@ -52,6 +53,7 @@ mod trace;
 mod value;
 
 pub use evaluator::{Evaluator, Operator, Program, Shape, Stuck, Term, ValueKind};
+pub use itf_types::ItfTypes;
 pub use library::{override_standard_modules, to_json};
 pub use model::description::Location;
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};

@@ -156,6 +156,11 @@ impl Trace {
             actions: self.steps.iter().map(|step| step.label.to_string()).collect(),
         };
         let mut itf = trace.to_itf();
+        for (number, step) in self.steps.iter().enumerate().filter(|_| !model.itf_types.is_empty()) {
+            for (name, value) in model.variables().zip(&step.state) {
+                itf["states"][number][name] = model.itf_types.write(name, value);
+            }
+        }
         if let Some(cycle) = &self.cycle {
             itf["loop"] = json!(cycle.start);
             itf["#meta"]["loop-action"] = json!(cycle.closing.as_ref().map(|step| step.label.to_string()));

@@ -7,6 +7,7 @@ pub mod baseline;
 mod caching;
 mod conform;
 mod conjuncts;
+mod eval;
 mod extract;
 mod help;
 pub(crate) mod ignored;
@@ -31,6 +32,7 @@ mod translate;
 
 pub use conform::Conform;
 pub use conjuncts::{AnswerFormat, Conjuncts, Try};
+pub use eval::Eval;
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::{DeadlockPolicy, DotStyle, ModelCheck};
@@ -52,11 +54,10 @@ pub use translate::Translate;
     arg_required_else_help = true,
     args_conflicts_with_subcommands = true,
     subcommand_negates_reqs = true,
-    after_help = "`paxprove FILE...` is `paxprove prove FILE...`. Exits with 0 only if everything is proved.",
-    after_long_help = "`paxprove FILE...` is `paxprove prove FILE...`.\n\
-                       Exit codes: 0 proved; 1 refuted or violated; 2 usage, syntax or sort error; \
-                       3 undecided, blocked or assumed; 4 nothing selected; 6 baseline regression; \
-                       7 vacuous; 70 internal error."
+    after_help = "`paxprove FILE...` is `paxprove prove FILE...`.\n\
+                  Exit codes: 0 proved; 1 refuted or violated; 2 usage, syntax or sort error; \
+                  3 undecided, blocked or assumed; 4 nothing selected; 6 baseline regression; \
+                  7 vacuous; 70 internal error."
 )]
 pub struct Cli {
     /// The subcommand; default: `prove`.
@@ -98,7 +99,11 @@ pub enum Command {
     Pcal,
     /// Parse modules with the command line and the output of SANY
     Sany,
-    /// Create the commands `tlc`, `pcal`, `sany` and `java` in a folder
+    /// Check written proofs with the command line, the messages and the exit codes of TLAPS
+    Tlapm,
+    /// Evaluate expressions in a module, or along a saved trace
+    Eval(Eval),
+    /// Create the commands `tlc`, `pcal`, `sany`, `java` or `tlapm` in a folder
     Link,
     /// Infer conjuncts that make an invariant inductive, and prove it
     Infer(Infer),
@@ -115,10 +120,12 @@ pub enum Command {
     /// Prove with different seeds, names and orders, and list unstable obligations
     Stability(Stability),
     /// Cross-check the proof with a second solver, cvc5
+    #[command(name = "cross-check", alias = "certify")]
     Certify(Certify),
     /// Check a saved certificate with the kernel, without search
     Confirm(Confirm),
-    /// Check that logs of an implementation are a behavior of the spec (trace validation)
+    /// Check that logs of an implementation are a behavior of the spec
+    #[command(name = "validate-trace", alias = "conform")]
     Conform(Conform),
     /// Prove, and generate a Rust state machine for each role
     Extract(Extract),
@@ -206,8 +213,8 @@ pub struct Input {
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Prove that this state predicate is an invariant; may be repeated
-    #[arg(long = "invariant", value_name = "NAME")]
+    /// Prove a predicate in every state, or an action in every step; may be repeated
+    #[arg(long = "invariant", alias = "inv", value_name = "NAME", value_delimiter = ',')]
     pub invariants: Vec<String>,
 }
 

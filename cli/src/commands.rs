@@ -9,6 +9,7 @@ pub mod confirm;
 pub mod conform;
 pub mod conjuncts;
 pub mod doctor;
+pub mod eval;
 pub mod explain;
 pub mod extract;
 pub mod graph;
@@ -27,6 +28,7 @@ pub mod schema;
 pub mod show;
 pub mod stability;
 pub mod table;
+pub(crate) mod tlapm;
 pub mod translate;
 pub mod vacuity;
 pub mod worker;
@@ -107,6 +109,8 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Tlc) => Err(anyhow::anyhow!("`tlc` must be the first argument")),
         Some(Command::Pcal) => Err(anyhow::anyhow!("`pcal` must be the first argument")),
         Some(Command::Sany) => Err(anyhow::anyhow!("`sany` must be the first argument")),
+        Some(Command::Tlapm) => Err(anyhow::anyhow!("`tlapm` must be the first argument")),
+        Some(Command::Eval(args)) => eval::run(args, style, supervisor),
         Some(Command::Link) => Err(anyhow::anyhow!("`link` must be the first argument")),
         Some(Command::Infer(args)) => infer::run(args, style, supervisor),
         Some(Command::Try(args)) => conjuncts::run(args, style, supervisor),

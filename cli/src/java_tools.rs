@@ -1,4 +1,5 @@
-//! Takes the place of the Java tools: as `paxprove tlc`, `pcal` or `sany`, or under those names and `java`.
+//! Takes the place of the Java tools: as `paxprove tlc`, `pcal` or `sany`, or under those names and `java`. It
+//! recognizes the name `tlapm` too.
 
 mod java;
 pub(crate) mod jvm_options;
@@ -14,7 +15,7 @@ use anyhow::{Context as _, Result};
 
 use self::jvm_options::JvmOptions;
 use crate::commands::model_check::tlc;
-use crate::commands::write_stdout;
+use crate::commands::{tlapm, write_stdout};
 
 /// The exit code of each tool for an error that has no other.
 const FAILURE: u8 = 255;
@@ -31,7 +32,9 @@ pub fn run_if_asked() -> Option<u8> {
     let words: Vec<OsString> = std::env::args_os().collect();
     let program = Path::new(words.first()?).file_stem()?.to_string_lossy().to_lowercase();
     let (name, arguments) = match words.get(1).and_then(|it| it.to_str()) {
+        _ if program == link::TLAPM => return Some(tlapm::run(&words[1..])),
         _ if link::NAMES.contains(&program.as_str()) => (program.as_str(), &words[1..]),
+        Some(link::TLAPM) => return Some(tlapm::run(&words[2..])),
         Some("link") => return Some(link::run(&words[1..])),
         Some(command) if TOOLS.iter().any(|it| it.0 == command) => (command, &words[2..]),
         _ => return None,

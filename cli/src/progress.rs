@@ -282,10 +282,10 @@ impl ProgressWatcher {
         self.state.bar.suspend(print);
     }
 
-    /// Says that an obligation has a counterexample, unless the run ends at once or progress is hidden.
-    pub fn show_counterexample(&self, obligation: &str) {
+    /// Says that the first proof of a theorem has failed, unless the run ends at once or progress is hidden.
+    pub fn show_obstacle(&self, theorem: &str) {
         if matches!(self.state.form, ProgressForm::Bar | ProgressForm::Lines) {
-            let line = format!("`{obligation}` has a counterexample; searching for its cause\n");
+            let line = format!("`{theorem}` is not proved yet; searching for what its proof lacks\n");
             *self.state.notice() = Some((Instant::now() + NOTICE_DELAY, line));
         }
     }

@@ -208,7 +208,8 @@ fn growth_fails_only_with_a_limit() {
     let pair = |field: &str| {
         [0, 1].map(|side| report["modules"][0]["comparison"][field][side].as_u64().expect("a number"))
     };
-    let ([n_before, n_after], [cost_before, cost_after]) = (pair("n_obligations"), pair("cost"));
+    let [n_before, n_after] = pair("n_obligations");
+    let [cost_before, cost_after] = pair("cost");
     assert!(n_after == n_before + 1 && cost_after > cost_before, "{text}");
     assert_eq!(pair("total"), [cost_before, cost_before]);
 

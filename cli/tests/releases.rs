@@ -166,7 +166,8 @@ fn the_report_of_try_keeps_its_fields() {
 #[test]
 fn tlc_keeps_its_options() {
     for release in &RELEASES[3..] {
-        let (old, new) = (read(release, "tlc-help.txt"), succeed(release, &["tlc", "--help"]));
+        let old = read(release, "tlc-help.txt");
+        let new = succeed(release, &["tlc", "--help"]);
         for option in old.split_whitespace().filter(|word| word.starts_with('-')) {
             assert!(new.split_whitespace().any(|word| word == option), "`tlc` has lost `{option}`");
         }

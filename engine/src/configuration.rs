@@ -5,6 +5,8 @@
 //!
 //! Invariant: a configuration that cannot be read or parsed is an error among the diagnostics, never skipped.
 
+mod command_line;
+
 use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
@@ -15,6 +17,8 @@ use lang::read;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::{FileId, Span};
 
+pub use self::command_line::Behavior;
+pub(crate) use self::command_line::with_invariants;
 use crate::files::{self, InputKind};
 use crate::load::{LoadedModule, has_theorem};
 use crate::wording::listed;
@@ -23,6 +27,9 @@ use crate::wording::listed;
 const MODULE_EXTENSIONS: [&str; 2] = ["tla", "pax"];
 /// The size of the largest configuration file. A model needs up to 500 times as much memory for its values.
 const MAX_CONFIGURATION_KB: usize = 256;
+
+/// The note that a module has no configuration, but its folder has some.
+const OTHER_CONFIGURATIONS: Code = Code("other-configurations");
 
 /// A parsed TLC configuration.
 #[derive(Clone, Debug)]
@@ -160,7 +167,7 @@ fn other_configurations(loaded: &LoadedModule, file: &Path) -> Option<Diagnostic
     let paths = if orphans.is_empty() { paired } else { orphans };
     let names: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
     let message = format!("no configuration is used, but the module's directory contains {}", listed(&names));
-    let note = Diagnostic::error(Code("other-configurations"), message, loaded.root.name.span, "").help(help);
+    let note = Diagnostic::error(OTHER_CONFIGURATIONS, message, loaded.root.name.span, "").help(help);
     Some(Diagnostic { severity: Severity::Note, ..note })
 }
 

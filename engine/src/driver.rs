@@ -35,7 +35,7 @@ use crate::account::Account;
 use crate::assumptions::{self as implicit_assumptions, WithheldAssumption};
 use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
-use crate::configuration;
+use crate::configuration::{self, Behavior};
 use crate::confirmation::Confirmation;
 use crate::conjuncts::{Answer, Judging};
 use crate::event::{Event, Phase};
@@ -65,6 +65,9 @@ use crate::verdict::{self, Verdicts};
 use crate::written::{self, CheckedProofs, WrittenTheorems};
 pub use cached_proof::last_proof_digest;
 use strict::prove_strictly;
+
+/// The start of the note that names the sources of the theorems that were added to a module.
+pub const ORIGIN_NOTE: &str = "the properties come from";
 
 /// What a run is for. It chooses the settings of the search.
 #[derive(Clone, Debug, Default)]
@@ -339,6 +342,7 @@ pub fn read(file: &Path, include: &[PathBuf], until: Until) -> Result<Front> {
 /// Loads the main module of a file with the theorems of its configuration and of `--invariant`.
 pub fn load_main(file: &Path, wanted: &ProofRequest) -> Result<LoadedModule> {
     let mut loaded = load::load_configured(file, &wanted.include, wanted.config.as_deref())?;
+    load::link_proofs(&mut loaded, &load::search_path(&configuration::module_path(file), &wanted.include));
     model::prepare(&mut loaded, &wanted.invariants);
     Ok(loaded)
 }
@@ -353,20 +357,40 @@ pub fn read_main(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Fro
 /// The same with each module of a file that has theorems; the main one comes first, and only it has a
 /// configuration.
 pub fn read_all(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<Front>> {
+    read_all_with(file, wanted, &Behavior::default(), until)
+}
+
+/// [`read_all`], with the formulas that the command line names for the behaviors of the main module.
+pub fn read_all_with(
+    file: &Path,
+    wanted: &ProofRequest,
+    behavior: &Behavior,
+    until: Until,
+) -> Result<Vec<Front>> {
     let file = &load::find_module(file)?;
     let mut times = StageTimes::default();
-    let mut loaded = timed(&mut times.parse, || load::load_all(file, &wanted.include))?;
+    let mut loaded = timed(&mut times.parse, || load_linked(file, wanted))?;
     if let Some(main) = loaded.first_mut() {
         configuration::attach(main, file, wanted.config.as_deref());
+        behavior.apply(main);
         model::prepare(main, &wanted.invariants);
     }
     load::drop_main_without_theorems(&mut loaded);
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, std::mem::take(&mut times), until)).collect())
 }
 
+/// The modules of a file that get a run, each with the proofs of its libraries.
+fn load_linked(file: &Path, wanted: &ProofRequest) -> Result<Vec<LoadedModule>> {
+    let mut all = load::load_all(file, &wanted.include)?;
+    for loaded in &mut all {
+        load::link_proofs(loaded, &load::search_path(file, &wanted.include));
+    }
+    Ok(all)
+}
+
 /// Like [`read_all`], but with only the theorems that the modules state, and no configuration.
 pub fn read_unconfigured(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<Front>> {
-    let mut loaded = load::load_all(file, &wanted.include)?;
+    let mut loaded = load_linked(file, wanted)?;
     load::drop_main_without_theorems(&mut loaded);
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, StageTimes::default(), until)).collect())
 }
@@ -563,7 +587,7 @@ pub(crate) fn origin_notes(root: &ast::Module, sources: &SourceMap) -> Vec<Strin
 
     let mut notes = Vec::new();
     if !names.is_empty() {
-        notes.push(format!("the properties come from {}", crate::wording::listed(&names)));
+        notes.push(format!("{ORIGIN_NOTE} {}", crate::wording::listed(&names)));
     }
     if lang::pluscal::is_translated_in_memory(root.span.file, &sources.files[root.span.file].text) {
         notes.push(

@@ -23,11 +23,14 @@ use crate::model::ConfiguredModel;
 use crate::stdlib;
 use crate::texts::{SearchPath, SourceProvider, Text};
 
+mod built_in;
 mod community;
+mod linked_proofs;
 mod official;
 mod recovery;
 
 pub use self::community::use_built_in_operators;
+pub use self::linked_proofs::link_proofs;
 
 /// The warning that TLC would replace definitions of a module by Java code.
 pub const JAVA_OVERRIDE: Code = Code("java-override");
@@ -94,6 +97,12 @@ pub fn find_module(argument: &Path) -> Result<PathBuf> {
 /// Loads the main module of a file: the one with the file's name, or else the first.
 pub fn load(file: &Path, include: &[PathBuf]) -> Result<LoadedModule> {
     Ok(ParsedFile::open(file, include).main())
+}
+
+/// The folders in which the modules that a file refers to are looked up.
+pub fn search_path(file: &Path, include: &[PathBuf]) -> SearchPath {
+    let folder = file.parent().unwrap_or(Path::new("")).to_owned();
+    SearchPath(std::iter::once(folder).chain(include.iter().cloned()).collect())
 }
 
 /// [`load`], with another order of looking for modules.
@@ -192,9 +201,7 @@ impl ModuleLookup<'_> {
 
 impl<'t> ParsedFile<'t> {
     fn open(file: &Path, include: &[PathBuf]) -> Self {
-        let folder = file.parent().unwrap_or(Path::new("")).to_owned();
-        let folders = std::iter::once(folder).chain(include.iter().cloned()).collect();
-        Self::open_with(file, ModuleLookup::Folders(SearchPath(folders)))
+        Self::open_with(file, ModuleLookup::Folders(search_path(file, include)))
     }
 
     fn open_with(file: &Path, lookup: ModuleLookup<'t>) -> Self {
@@ -290,6 +297,7 @@ impl<'t> ParsedFile<'t> {
             pending.extend(module.referenced_modules().into_iter().rev());
             library.push(module);
         }
+        built_in::avoid_namesakes(&mut sources, &mut library);
         let of_file: Vec<Diagnostic> = self
             .diagnostics
             .iter()

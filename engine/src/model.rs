@@ -199,13 +199,7 @@ impl ModelCheck {
 /// Adds the properties of a module's configuration to it as theorems, and sets [`LoadedModule::model`].
 /// `invariants` are those of `--invariant`, which replace the properties of the configuration.
 pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
-    let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
-    if !invariants.is_empty() {
-        let text = format!("INVARIANTS {}", invariants.join(" "));
-        let named = config::parse(loaded.sources.add("--invariant", text.as_str()), &text);
-        loaded.diagnostics.extend(named.diagnostics);
-        config = Config { invariants: named.value.invariants, properties: Vec::new(), ..config };
-    }
+    let config = crate::configuration::with_invariants(loaded, invariants);
     prepare_for(loaded, &config);
 }
 
@@ -272,7 +266,7 @@ impl ConfiguredModel {
     }
 
     /// Whether the configuration names an invariant or a property.
-    pub(crate) fn is_configured(&self, name: &str) -> bool {
+    pub fn is_configured(&self, name: &str) -> bool {
         let config = &self.configuration().config;
         config.invariants.iter().chain(&config.properties).any(|it| it.text == name)
     }
@@ -346,7 +340,8 @@ impl ConfiguredModel {
             return check;
         }
 
-        let (recording, checkpoint) = (ReadRecording::start(), Checkpoint::to_save());
+        let recording = ReadRecording::start();
+        let checkpoint = Checkpoint::to_save();
         let check = backend::check(spec, &configuration.config, &checkpoint, solving);
         if !solving.stop.is_set() {
             cached.store(&check, &recording);

@@ -29,7 +29,7 @@ use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
 use crate::verdict::checks::{CheckKind, CheckResult, SideCheck};
-use crate::wording::listed;
+use crate::wording::{counted, listed_up_to};
 use vcgen::expr::visit_reachable;
 
 /// The three kinds of scope, the widest first.
@@ -116,18 +116,27 @@ impl Scope {
 
     /// The scope as the end of a sentence: ``for all sizes of `Node` ``.
     pub fn text(&self) -> String {
-        self.text_as(self.kind())
+        self.text_as(self.kind(), usize::MAX)
+    }
+
+    /// Like [`Self::text`], with at most this many names in each list.
+    pub fn abridged_text(&self, n_names: usize) -> String {
+        self.text_as(self.kind(), n_names)
     }
 
     /// Like [`Self::text`], for some theorems of a module. In a last line, "all sizes" is a claim about all of them.
     pub fn partial_text(&self) -> String {
-        self.text_as(self.kind().max(ScopeKind::Bounded))
+        self.text_as(self.kind().max(ScopeKind::Bounded), usize::MAX)
     }
 
-    fn text_as(&self, kind: ScopeKind) -> String {
+    fn text_as(&self, kind: ScopeKind, n_names: usize) -> String {
         let phrase = |parts: &[(&str, &[String])]| {
             let parts = parts.iter().filter(|(_, names)| !names.is_empty());
-            parts.map(|(words, names)| format!("{words} {}", listed(names))).collect::<Vec<_>>().join(" and ")
+            let list = |names: &[String]| match n_names {
+                0 => counted(names.len(), "constant"),
+                _ => listed_up_to(names, n_names),
+            };
+            parts.map(|(words, names)| format!("{words} {}", list(names))).collect::<Vec<_>>().join(" and ")
         };
         let general = match kind {
             ScopeKind::Model => return "for this model".to_owned(),

@@ -59,6 +59,7 @@ impl Session {
         let mut times = StageTimes::default();
         let name = root.name.clone();
         let mut loaded = timed(&mut times.parse, || load_with_configuration(root, others))?;
+        crate::load::link_proofs(&mut loaded, others);
         model::prepare(&mut loaded, &[]);
         Ok(driver::front(Path::new(&name), loaded, times, until))
     }

@@ -37,6 +37,14 @@ pub fn listed(names: &[String]) -> String {
     names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
 }
 
+/// Like [`listed`], but only counts the names after the first few.
+pub fn listed_up_to(names: &[String], n_listed: usize) -> String {
+    match names.split_at_checked(n_listed) {
+        Some((first, others @ [_, ..])) => format!("{} and {} more", listed(first), others.len()),
+        Some(_) | None => listed(names),
+    }
+}
+
 /// Formats a count with its noun, in the singular or the plural.
 pub fn counted(n: usize, noun: &str) -> String {
     if n == 1 { format!("{n} {noun}") } else { format!("{n} {noun}s") }

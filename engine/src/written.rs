@@ -4,6 +4,7 @@
 //! The sorted prover then finds counterexamples, and proves some of the remaining leaves, which are not confirmed.
 
 mod messages;
+pub mod one_file;
 mod replacements;
 mod sorted;
 mod theorems;
@@ -16,7 +17,7 @@ use anyhow::Result;
 use budget::{Budget, Work};
 use kernel::Solver as _;
 use lang::ast::{self, ProofKind, UnitKind};
-use lang::diag::Diagnostic;
+use lang::diag::{Checked, Diagnostic};
 use lang::ids::Id;
 use lang::resolve::{Options, Purpose, UnparsedNames, resolve_with};
 use lang::resolved::proofs::{Citations, ClaimId, Leaf, LeafId, LeafKind, Place};
@@ -181,8 +182,7 @@ pub(crate) fn check_within(
     budget: Budget,
     solving: &Solving<'_>,
 ) -> Result<CheckedProofs> {
-    let options = Options { purpose: Purpose::Steps, ..Options::default() };
-    let resolved = resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options);
+    let resolved = resolve_steps(front);
     if resolved.has_errors() {
         return Ok(CheckedProofs {
             warnings: resolved.diagnostics.iter().map(messages::invalid).collect(),
@@ -190,7 +190,7 @@ pub(crate) fn check_within(
         });
     }
 
-    let mut module = resolved.value;
+    let module = resolved.value;
     let facts = theorems::facts_of_claims(front, &module);
     let is_wanted = |leaf: &Leaf| {
         let theorem = &module.proofs.claims[leaf.theorem];
@@ -208,6 +208,44 @@ pub(crate) fn check_within(
         .iter_enumerated()
         .filter(|(id, it)| is_wanted(it) && selection.has_in_shard(id.index()));
     let leaves: Vec<LeafId> = leaves.map(|(id, _)| id).collect();
+    let (results, contradiction) =
+        check_leaves(front, module, &leaves, !selection.is_sharded(), budget, solving)?;
+
+    // A theorem without a proof has a verdict of its own, and a hint need not be a proof.
+    let mut answers = results.answers.clone();
+    answers.retain(|id, it| {
+        let leaf = &results.module.proofs.leaves[*id];
+        leaf.is_written() || !(it.answer.holds() || facts.contains_key(&leaf.theorem))
+    });
+    if !solving.steps.is_required && !has_complete_proofs(front) {
+        answers.clear();
+    }
+
+    Ok(CheckedProofs {
+        warnings: messages::warnings(&results.module, &answers),
+        contradiction,
+        leaves: answers.into_values().collect(),
+        results: Some(results),
+        is_required: solving.steps.is_required,
+    })
+}
+
+fn resolve_steps(front: &Front) -> Checked<Module> {
+    let options = Options { purpose: Purpose::Steps, ..Options::default() };
+    resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options)
+}
+
+/// Gives each of some leaves an answer, and if `is_transitive` also those of the theorems that they use. Also returns the
+/// error that the assumptions are contradictory.
+fn check_leaves(
+    front: &Front,
+    mut module: Module,
+    leaves: &[LeafId],
+    is_transitive: bool,
+    budget: Budget,
+    solving: &Solving<'_>,
+) -> Result<(ClaimResults, Option<Diagnostic>)> {
+    let facts = theorems::facts_of_claims(front, &module);
     let probe = add_contradiction(&mut module);
 
     // The kernel has a thread of its own.
@@ -229,10 +267,9 @@ pub(crate) fn check_within(
         .collect();
     (solving.on_event)(Event::Expected(&names.values().map(String::as_str).collect::<Vec<_>>()));
 
-    let is_transitive = !selection.is_sharded();
     let request = Request {
         module: &module,
-        leaves: &leaves,
+        leaves,
         is_transitive,
         probes: probe.as_slice(),
         is_false: &is_false,
@@ -252,23 +289,8 @@ pub(crate) fn check_within(
         answers.insert(id, checked_leaf(front, &module, &facts, id, answer, result.rlimit));
     }
 
-    let all_answers = answers.clone();
-    // A theorem without a proof has a verdict of its own, and a hint need not be a proof.
-    answers.retain(|id, it| {
-        module.proofs.leaves[*id].is_written()
-            || !(it.answer.holds() || facts.contains_key(&module.proofs.leaves[*id].theorem))
-    });
-    if !solving.steps.is_required && !has_complete_proofs(front) {
-        answers.clear();
-    }
-
-    Ok(CheckedProofs {
-        warnings: messages::warnings(&module, &answers),
-        contradiction: core.and_then(|it| messages::contradiction(&module, &it)),
-        leaves: answers.into_values().collect(),
-        results: Some(ClaimResults { module, outcome, answers: all_answers }),
-        is_required: solving.steps.is_required,
-    })
+    let contradiction = core.and_then(|core| messages::contradiction(&module, &core));
+    Ok((ClaimResults { module, outcome, answers }, contradiction))
 }
 
 fn report_progress(name: &str, is_closed: bool, rlimit: u64, solving: &Solving<'_>) {
@@ -290,6 +312,7 @@ fn add_contradiction(module: &mut Module) -> Option<LeafId> {
     Some(module.proofs.leaves.push(Leaf {
         path: Vec::new(),
         span: last.span,
+        proof_span: last.span,
         theorem,
         kind: LeafKind::Bare,
         goal: Expr::new(ExprKind::Bool(false), Level::Constant, last.span),

@@ -98,6 +98,7 @@ fn prepare_with_generated(
         string_order,
         environment: environment.into_iter().flatten().collect(),
         files: Some(Arc::new(files)),
+        itf_types: checker::ItfTypes::of(&resolved.value, sources),
         ..Settings::default()
     };
     Ok(Prepared { module: resolved.value, settings })

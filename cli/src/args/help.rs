@@ -1,4 +1,5 @@
-//! The command list in `-h` and `--help`: the commands for newcomers first, then the others in groups.
+//! The text of `paxprove --help`, which fits one screen: the commands and options for newcomers, and the names of the
+//! other commands in groups.
 //!
 //! Invariant: each command is in exactly one group, and is described by the first line of its own help.
 
@@ -12,15 +13,22 @@ use super::{Cli, ignored};
 
 /// The commands, grouped by purpose.
 const GROUPS: [(&str, &[&str]); 5] = [
-    ("Main commands", &["prove", "try", "model-check", "tlc", "translate", "explain"]),
+    ("Main commands", &["prove", "try", "model-check", "tlc", "tlapm", "translate", "eval", "explain"]),
     ("Inspect a proof", &["check", "list", "show", "report", "graph", "table"]),
-    ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm", "conform", "extract"]),
+    (
+        "Validate a proof",
+        &["vacuity", "mutate", "stability", "cross-check", "confirm", "validate-trace", "extract"],
+    ),
     ("Maintain a proof", &["infer", "baseline", "merge", "cache", "schema"]),
     ("Other tools", &["pcal", "sany", "link", "lsp", "mcp", "completions", "doctor", "man", "help"]),
 ];
 
+/// The long names of the options that a first proof may need.
+const MAIN_OPTIONS: [&str; 9] =
+    ["config", "invariant", "include", "jobs", "search", "time-limit", "format", "verbose", "quiet"];
+
 /// The layout of `-h` and `--help`.
-const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before-help}{all-args}{after-help}";
+const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before-help}{after-help}";
 
 impl Cli {
     /// Parses the process's arguments. Prints a message and exits if they are invalid or ask for help.
@@ -40,43 +48,56 @@ impl Cli {
 /// Builds the clap command, with the subcommands listed in groups.
 fn command() -> Command {
     let command = ignored::hide(Cli::command());
-    let (short, long) = (render_command_groups(&command, false), render_command_groups(&command, true));
-    // Clap would list them under one heading.
-    let command = command.mut_subcommands(|command| command.hide(true));
+    let lists = format!("{}\n{}", render_command_groups(&command), render_main_options(&command));
     command
         .override_usage("paxprove [OPTIONS] <FILE>...\n       paxprove <COMMAND>")
         .help_template(TEMPLATE)
-        .before_help(short)
-        .before_long_help(long)
+        .before_help(StyledStr::from(lists.trim_end().to_owned()))
 }
 
-/// Renders the groups. The short help describes only the commands of the first group, and gives each other
-/// group one line.
-fn render_command_groups(command: &Command, is_long: bool) -> StyledStr {
-    let styles = command.get_styles();
-    let (header, literal) = (styles.get_header(), styles.get_literal());
-    let mut text = String::new();
-    for (position, (title, names)) in GROUPS.into_iter().enumerate() {
-        if is_long || position == 0 {
-            let _ = writeln!(text, "{header}{title}:{header:#}");
-            for name in names {
-                let _ = writeln!(text, "  {literal}{name:11}{literal:#}  {}", about(command, name));
-            }
-            text.push('\n');
-            continue;
-        }
-        if position == 1 {
-            let _ = writeln!(text, "{header}More commands{header:#} (`--help` describes each):");
-        }
-        let _ = writeln!(text, "  {title:18}  {literal}{}{literal:#}", names.join(", "));
+/// Describes the commands of the first group, and gives each other group one line.
+fn render_command_groups(command: &Command) -> String {
+    let header = command.get_styles().get_header();
+    let literal = command.get_styles().get_literal();
+    let [(title, main), others @ ..] = GROUPS;
+
+    let mut text = format!("{header}{title}:{header:#}\n");
+    for name in main {
+        let _ = writeln!(text, "  {literal}{name:11}{literal:#}  {}", about(command, name));
     }
-    text.trim_end().to_owned().into()
+    let _ = writeln!(text, "\n{header}More commands{header:#} (`paxprove help COMMAND` describes each):");
+    for (title, names) in others {
+        let _ = writeln!(text, "  {title:16}  {literal}{}{literal:#}", names.join(", "));
+    }
+    text
+}
+
+fn render_main_options(command: &Command) -> String {
+    let header = command.get_styles().get_header();
+    let literal = command.get_styles().get_literal();
+
+    let mut text = format!("{header}Main options{header:#} (`paxprove prove --help` has all):\n");
+    for name in MAIN_OPTIONS {
+        let option =
+            command.get_arguments().find(|option| option.get_long() == Some(name)).expect("`prove` has it");
+        let short = option.get_short().map(|letter| format!("-{letter},")).unwrap_or_default();
+        let value = option
+            .get_value_names()
+            .filter(|_| option.get_action().takes_values())
+            .map_or("", |names| names[0].as_str());
+        let spelling = format!("{short:3} --{name} {value}");
+        let _ = writeln!(
+            text,
+            "  {literal}{spelling:20}{literal:#}  {}",
+            option.get_help().cloned().unwrap_or_default()
+        );
+    }
+    text
 }
 
 /// Returns the one-line description of a command.
 fn about(command: &Command, name: &str) -> String {
-    let description = command.find_subcommand(name).and_then(Command::get_about);
-    description.map_or_else(|| "Show this help, or that of a command".to_owned(), ToString::to_string)
+    command.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -99,13 +120,11 @@ mod tests {
 
     #[test]
     fn a_newcomer_sees_the_main_commands_on_one_screen() {
-        let short = command().render_help().to_string();
-        assert!(short.lines().count() <= 40, "{short}");
-        assert!(short.contains("\n  prove        Prove the theorems of modules\n"), "{short}");
-        assert!(!short.contains("cvc5"), "{short}");
-        let long = command().render_long_help().to_string();
-        assert!(long.contains("cvc5") && long.contains("--shared-cache-sample"), "{long}");
-        let wide = short.lines().chain(long.lines()).find(|line| line.chars().count() > WIDTH);
+        let help = command().render_long_help().to_string();
+        assert!(help.lines().count() <= 50, "{help}");
+        assert!(help.contains("\n  prove        Prove the theorems of modules\n"), "{help}");
+        assert!(help.contains("--time-limit S") && !help.contains("--shared-cache"), "{help}");
+        let wide = help.lines().find(|line| line.chars().count() > WIDTH);
         assert_eq!(wide, None);
     }
 }

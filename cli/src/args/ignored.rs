@@ -23,7 +23,7 @@ struct Case {
 
 const RULES: &[Rule] = &[
     Rule::new(
-        &["completions", "man", "schema", "tlc", "pcal", "sany", "link"],
+        &["completions", "man", "schema", "tlc", "tlapm", "pcal", "sany", "link"],
         &["color", "verbose", "quiet", "progress", "time-limit"],
     ),
     Rule::new(&["cache", "mcp"], &["color", "verbose", "quiet", "progress"]),
@@ -31,7 +31,8 @@ const RULES: &[Rule] = &[
     Rule::new(&["doctor", "lsp"], &["color", "quiet", "progress"]),
     Rule::new(&["check"], &["verbose", "progress"]),
     Rule::new(&["confirm"], &["color", "progress"]),
-    Rule::new(&["conform"], &["verbose"]),
+    Rule::new(&["validate-trace"], &["verbose"]),
+    Rule::new(&["eval"], &["verbose", "quiet", "progress"]),
     Rule::new(&["explain"], &["only", "progress"]),
     // The extracted code relies on every theorem.
     Rule::new(&["extract"], &["only"]),

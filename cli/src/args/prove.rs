@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use engine::configuration::Behavior;
 use engine::shard::Shard;
 
 use super::{CacheOptions, Input, KernelOptions, OutputOptions, SolverOptions};
@@ -13,6 +14,9 @@ pub struct Prove {
     /// The input files.
     #[command(flatten)]
     pub input: Input,
+    /// The behaviors, where they are not those of the configuration.
+    #[command(flatten)]
+    pub behavior: BehaviorOptions,
     /// Solver options.
     #[command(flatten)]
     pub solving: SolverOptions,
@@ -52,6 +56,34 @@ pub struct Prove {
     /// Kernel options.
     #[command(flatten)]
     pub kernel: KernelOptions,
+}
+
+/// The options with which Apalache names the behaviors of a module. A saved run or a certificate does not record them.
+#[derive(Clone, Debug, Args)]
+#[group(multiple = true, conflicts_with_all = ["shard", "save", "certificate"])]
+pub struct BehaviorOptions {
+    /// The initial predicate, in place of the configured specification
+    #[arg(long, value_name = "NAME", value_parser = identifier, hide_short_help = true)]
+    pub init: Option<String>,
+    /// The next-state action, in place of the configured specification
+    #[arg(long, value_name = "NAME", value_parser = identifier, hide_short_help = true)]
+    pub next: Option<String>,
+    /// Assume this predicate of the constants
+    #[arg(long, value_name = "NAME", value_parser = identifier, hide_short_help = true)]
+    pub cinit: Option<String>,
+}
+
+impl BehaviorOptions {
+    /// Converts to the engine's description.
+    pub fn behavior(&self) -> Behavior {
+        Behavior { init: self.init.clone(), next: self.next.clone(), constants: self.cinit.clone() }
+    }
+}
+
+/// Parses the name of a definition.
+fn identifier(text: &str) -> Result<String, String> {
+    let is_name = !text.is_empty() && text.chars().all(|letter| letter.is_alphanumeric() || letter == '_');
+    if is_name { Ok(text.to_owned()) } else { Err("expected the name of a definition".to_owned()) }
 }
 
 impl Prove {

@@ -14,6 +14,7 @@ use engine::resources::StageTimes;
 use engine::select::{Selection, glob_of};
 use engine::stdlib;
 use engine::verdict::ObligationVerdict;
+use engine::verdict::checks::CheckKind;
 use engine::wording::counted;
 use report::Request;
 use report::explanation::drop_hypotheses::retry_without_each_hypothesis;
@@ -52,6 +53,14 @@ fn explain_code(code: Option<&str>) -> Result<Output> {
             "missing obligation id: find one with `paxprove list {code}`, then run \
              `paxprove explain ID {code}`"
         );
+    }
+    if let Some(check) = CheckKind::ALL.into_iter().find(|kind| kind.name() == code) {
+        let text = format!(
+            "`{code}` is a side check of a proof.\nIt tests that {}.\n\
+             If it was not run, the proof stands, but may say less than it seems to; the report gives the reason.\n",
+            check.purpose()
+        );
+        return Ok(Output { text, status: ExitStatus::Proved });
     }
     let Some(page) = stdlib::error_page(code) else {
         let text = format!(

@@ -43,7 +43,8 @@ pub(super) fn explain(
     let options = Options { allows_dead_actions: true, ..args.solving.options() };
     let session = session(supervisor, options, args.caching.open()?)?;
 
-    let (include, config) = (args.include.clone(), args.config.clone());
+    let include = args.include.clone();
+    let config = args.config.clone();
     let wanted = ProofRequest { files: vec![module_path(file)], include, config, ..ProofRequest::default() };
     let stored = session.cache().and_then(|cache| entry(&wanted, &conjuncts)?.load(cache));
     let steps: Vec<OpenStep> = if let Some(steps) = stored.and_then(|it| serde_json::from_str(&it.text).ok())

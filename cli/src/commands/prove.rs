@@ -8,9 +8,10 @@ mod stream;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use engine::attempt::{self, Solving};
 use engine::cache::Cache;
+use engine::configuration::Behavior;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::{EarlyCounterexample, Event};
 use engine::exit::ExitStatus;
@@ -44,6 +45,10 @@ use crate::supervisor::Supervisor;
 pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
     emit::ensure_distinct_files(&args.output.reporting.emit)?;
     if args.input.files.iter().any(|it| folder::is_folder(it)) {
+        ensure!(
+            args.behavior.behavior() == Behavior::default(),
+            "`--init`, `--next` and `--cinit` need a module, not a folder"
+        );
         return folder::run(args, style, supervisor);
     }
     let mut cache = args.caching.open()?;
@@ -56,7 +61,11 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     }
     let session = session(supervisor, args.solving.options(), cache)?;
     let wanted = args.input.wanted(&args.solving.only);
-    let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
+    let behavior = args.behavior.behavior();
+    let request = Request {
+        behavior: behavior.clone(),
+        ..report_request(&wanted, &args.solving.options(), style.detail > 1)
+    };
     let is_streamed = args.output.reporting.format == ReportFormat::Human && style.detail > 0;
     let stream = ReportStream::new(&request, style);
     let settings = ProveSettings {
@@ -64,11 +73,14 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
         is_unconfigured: false,
+        behavior,
         proofs: &[],
         stream: is_streamed.then_some(&stream),
         known: KnownRuns::default(),
     };
-    let (known, last_request, output) = (settings.known.clone(), request.clone(), args.output.clone());
+    let known = settings.known.clone();
+    let last_request = request.clone();
+    let output = args.output.clone();
     let last_report = move |reason| report_runs(&known.take_stopped(reason), &last_request, &output, style);
     let mut runs =
         supervisor.with_last_report(last_report, || prove_files(&session, &wanted, &settings, supervisor))?;
@@ -199,6 +211,8 @@ pub struct ProveSettings<'a> {
     pub steps: StepOptions,
     /// Whether the configuration beside a module is left out.
     pub is_unconfigured: bool,
+    /// The behaviors that the command line names.
+    pub behavior: Behavior,
     /// The proofs to start from.
     pub proofs: &'a [SavedProof],
     /// Prints results as they are found, if they are wanted before the report.
@@ -234,7 +248,8 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, is_unconfigured, proofs, stream, steps, known } = settings;
+    let ProveSettings { shards, is_rechecked, is_unconfigured, behavior, proofs, stream, steps, known } =
+        settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
@@ -256,8 +271,12 @@ pub fn prove_files(
         };
         let n_earlier = known.len();
         known.begin_reading(file);
-        let read = if *is_unconfigured { driver::read_unconfigured } else { driver::read_all };
-        for front in read(file, wanted, Until::Typed)? {
+        let fronts = if *is_unconfigured {
+            driver::read_unconfigured(file, wanted, Until::Typed)?
+        } else {
+            driver::read_all_with(file, wanted, behavior, Until::Typed)?
+        };
+        for front in fronts {
             // The proof may be slow, so the result of the model check is printed first.
             let Run { mut front, model, .. } = driver::check_model(front, &solving);
             if let Some((stream, outcome)) = stream.zip(model.as_ref()) {

@@ -1,4 +1,4 @@
-//! `paxprove link`: makes this program available under the names of the Java tools.
+//! `paxprove link`: makes this program available under the names of the Java tools, and of `tlapm`.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -10,9 +10,11 @@ use clap::Parser;
 use super::print;
 use crate::emit;
 
+/// The commands that are created by default. A script that calls a prover should not get another one unasked.
 pub(super) const NAMES: [&str; 4] = ["tlc", "pcal", "sany", "java"];
+pub(super) const TLAPM: &str = "tlapm";
 
-/// Create the commands `tlc`, `pcal`, `sany` and `java` in a folder
+/// Create the commands `tlc`, `pcal`, `sany`, `java` or `tlapm` in a folder
 #[derive(Parser)]
 #[command(
     bin_name = "paxprove link",
@@ -23,7 +25,7 @@ struct Link {
     #[arg(value_name = "DIR")]
     folder: PathBuf,
     /// The commands to create
-    #[arg(value_name = "NAME", value_parser = NAMES, default_values = NAMES)]
+    #[arg(value_name = "NAME", value_parser = clap::builder::PossibleValuesParser::new(NAMES.into_iter().chain([TLAPM])), default_values = NAMES)]
     names: Vec<String>,
 }
 

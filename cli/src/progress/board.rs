@@ -155,6 +155,9 @@ impl StatusBoard {
     }
 
     fn render_counts(&self) -> String {
+        if self.n_expected == 0 {
+            return "running".to_owned();
+        }
         let cached = if self.n_cached == 0 { String::new() } else { format!(" ({} cached)", self.n_cached) };
         format!("{} of {} done{cached}", self.n_done, counted(self.n_expected, "condition"))
     }
@@ -174,7 +177,7 @@ mod tests {
         let at = |tenths: u64| start + Duration::from_millis(100 * tenths);
         let mut board = StatusBoard::new(start);
         board.start_phase("proving a.pax");
-        assert_eq!(board.status_line(at(3)), "0 of 0 conditions done after 0.3 s; proving a.pax");
+        assert_eq!(board.status_line(at(3)), "running after 0.3 s; proving a.pax");
         board.expect(&["A", "B", "C", "D", "E"]);
         board.started("A", at(10));
         board.started("B", at(12));

@@ -41,7 +41,8 @@ pub(super) fn initial_predicates(
 ) -> Option<Vec<String>> {
     let ExprKind::Implies(specification, _) = &theorem.kind else { return None };
     let search = Search { module, sources, definition: "", found: Vec::new() };
-    let (mut pending, mut predicates) = (vec![specification], Vec::new());
+    let mut pending = vec![specification];
+    let mut predicates = Vec::new();
     while let Some(part) = pending.pop() {
         match &part.kind {
             _ if part.level <= Level::State => predicates.push(search.text(part, &Scope::default())),

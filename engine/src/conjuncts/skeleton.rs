@@ -90,7 +90,8 @@ impl Judgment {
         if units.is_empty() {
             bail!("no open step has a lemma, so there is no skeleton to write");
         }
-        let (n_new, skeleton) = (units.len(), Vec::from_iter(units).join("\n\n"));
+        let n_new = units.len();
+        let skeleton = Vec::from_iter(units).join("\n\n");
 
         let ModuleParts { start, theorems, end } = self.parts();
         let mut first_error = None;
@@ -124,9 +125,12 @@ impl Judgment {
                 && (unit.span.end as usize) <= last_line
         });
 
-        let (mut start, mut theorems, mut copied) = (String::new(), String::new(), 0);
+        let mut start = String::new();
+        let mut theorems = String::new();
+        let mut copied = 0;
         for unit in written.skip_while(|unit| !is_unproved(theorem_name(unit))) {
-            let (first, end) = (unit.span.start as usize, unit.span.end as usize);
+            let first = unit.span.start as usize;
+            let end = unit.span.end as usize;
             let gap = &text[copied..first];
             let is_comment =
                 |line: &&str| line.starts_with("\\*") && line.ends_with('\n') && !line.contains("*)");
@@ -159,7 +163,8 @@ struct ModuleParts {
 
 /// The first error in a new text of the module. It must have each old unit unchanged, and at least `n_new` others.
 fn error_of(front: &Front, text: &str, imports: &[&str], old: &[Unit], n_new: usize) -> Option<String> {
-    let (mut sources, mut library) = (front.sources.clone(), front.library.clone());
+    let mut sources = front.sources.clone();
+    let mut library = front.library.clone();
     for name in imports {
         add_standard(name, &mut sources, &mut library);
     }
@@ -214,7 +219,8 @@ impl Writer<'_> {
                 let lemma = || self.lemma(&format!("{action}.{conjunct}"), &statement, goal);
                 lemmas.entry(statement.clone()).or_insert_with(lemma).clone()
             });
-            let (is_given_up, support) = (goal.is_given_up, goal.support.clone());
+            let is_given_up = goal.is_given_up;
+            let support = goal.support.clone();
             steps.push(OpenStep { id, claim, is_given_up, support, hypotheses: hypotheses.clone(), lemma });
         }
         steps

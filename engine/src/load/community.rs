@@ -6,10 +6,10 @@
 use lang::ast::{Module, Name, OperatorDef, Unit, UnitKind};
 use lang::diag::Diagnostic;
 use lang::parse::parse;
-use lang::source::{FileId, SourceMap};
+use lang::source::FileId;
 
-use super::{LoadedModule, add_standard, standard_module_note};
-use crate::stdlib;
+use super::built_in::add_built_in;
+use super::{LoadedModule, standard_module_note};
 use crate::wording::listed;
 
 /// The community modules that have Java code or are used by one that has, with the operators that it replaces.
@@ -47,6 +47,11 @@ const OVERRIDDEN: [(&str, &str); 19] = [
     ("VectorClocks", "CausalOrder"),
 ];
 
+/// Whether a standard module is one of the community's.
+pub(super) fn is_community_module(name: &str) -> bool {
+    OVERRIDDEN.iter().any(|(module, _)| *module == name)
+}
+
 /// Replaces those operators in the user's modules, with a note. Returns the files of the new definitions.
 pub fn use_built_in_operators(loaded: &mut LoadedModule) -> Vec<FileId> {
     let LoadedModule { sources, library, diagnostics, .. } = loaded;
@@ -83,33 +88,6 @@ pub fn use_built_in_operators(loaded: &mut LoadedModule) -> Vec<FileId> {
         files.push(file);
     }
     files
-}
-
-/// Adds a standard module under another name, so that it refers to no local copy. Returns its position.
-fn add_built_in(name: &str, sources: &mut SourceMap, library: &mut Vec<Module>) -> usize {
-    let new_name = format!("{name}{}", Module::BUILT_IN_SUFFIX);
-    if let Some(position) = library.iter().position(|it| it.name.text == new_name) {
-        return position;
-    }
-
-    let text = stdlib::module(name).expect("the community modules are standard");
-    let mut module = parse(sources.add(format!("stdlib/{name}.pax"), text), text).value;
-    (module.name.text, module.standard) = (new_name, true);
-
-    let instances = module.units.iter_mut().filter_map(|unit| {
-        if let UnitKind::Instance(it) = &mut unit.kind { Some(&mut it.module) } else { None }
-    });
-    for other in module.extends.iter_mut().chain(instances) {
-        if OVERRIDDEN.iter().any(|it| it.0 == other.text) {
-            add_built_in(&other.text, sources, library);
-            other.text += Module::BUILT_IN_SUFFIX;
-        } else {
-            add_standard(&other.text, sources, library);
-        }
-    }
-
-    library.push(module);
-    library.len() - 1
 }
 
 fn definition(unit: &Unit) -> Option<&OperatorDef> {

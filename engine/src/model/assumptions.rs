@@ -380,7 +380,8 @@ impl CandidateGenerator<'_> {
         let is_numeral = |expr: &Expr| matches!(expr.kind, ExprKind::Int(_));
         let theorems = self.module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem && fact.root);
 
-        let (mut n_uses, mut n_tests) = (0, 0);
+        let mut n_uses = 0;
+        let mut n_tests = 0;
         visit_reachable(self.module, theorems.map(|fact| &fact.statement), |expr| {
             n_uses += usize::from(matches!(expr.kind, ExprKind::Constant(_)) && is_it(expr));
             let is_test = if let ExprKind::Equal(left, right) = &expr.kind {

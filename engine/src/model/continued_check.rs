@@ -117,8 +117,10 @@ impl<'a> ContinuedCheck<'a> {
         if self.thread.is_some() || self.known.is_some() {
             return;
         }
-        let (model, stop) = (self.model.clone(), self.stop.clone());
-        let (work, memory_bytes) = (self.allowed_work, self.memory_bytes);
+        let model = self.model.clone();
+        let stop = self.stop.clone();
+        let work = self.allowed_work;
+        let memory_bytes = self.memory_bytes;
         let search = move || {
             let shared = &model.shared;
             let spec = &shared.spec;

@@ -121,7 +121,8 @@ impl Sizing {
 /// Whether a length or a cardinality may be a part of a number. It is not if it only selects the last item of a
 /// sequence, or an arm of `IF`, whose condition is a comparison of its own.
 fn has_count(module: &Module, number: &Expr) -> bool {
-    let (mut pending, mut seen) = (vec![number], BTreeSet::new());
+    let mut pending = vec![number];
+    let mut seen = BTreeSet::new();
     while let Some(part) = pending.pop() {
         match &part.kind {
             ExprKind::Len(_) | ExprKind::Cardinality(_) => return true,

@@ -92,6 +92,48 @@ impl SideCheck {
 }
 
 impl CheckKind {
+    /// Every kind.
+    pub const ALL: [Self; 10] = [
+        Self::Assumptions,
+        Self::ImplicitAssumptions,
+        Self::ConstantGoals,
+        Self::SampledStates,
+        Self::InitialState,
+        Self::Fairness,
+        Self::Counterexample,
+        Self::LargerSizes,
+        Self::Encodings,
+        Self::DeadActions,
+    ];
+
+    /// What the check tests, as the end of "It tests that".
+    pub fn purpose(self) -> &'static str {
+        match self {
+            Self::Assumptions => "the assumptions of the module are true of the configured model",
+            Self::ImplicitAssumptions => {
+                "the assumptions that the prover has added fit the module and its configuration"
+            }
+            Self::ConstantGoals => "no conjunct about constants is proved merely by assuming it",
+            Self::SampledStates => {
+                "the proved invariants, also the inferred ones, hold on random walks of the model"
+            }
+            Self::InitialState => {
+                "the specification has an initial state, without which every invariant would hold"
+            }
+            Self::Fairness => {
+                "the specification has a fair behavior, without which every liveness property would hold"
+            }
+            Self::Counterexample => {
+                "the model checker agrees with the verdict on a theorem that is not proved"
+            }
+            Self::LargerSizes => {
+                "the assumptions admit a larger instance, without which no proof is reported for all sizes"
+            }
+            Self::Encodings => "no proof with sorts assumes a theorem that has only a proof without them",
+            Self::DeadActions => "each action of the specification can be taken",
+        }
+    }
+
     /// The name in reports.
     pub fn name(self) -> &'static str {
         match self {

@@ -52,7 +52,7 @@ pub(super) fn invalid(error: &Diagnostic) -> Diagnostic {
     Diagnostic { code: Code("invalid-step"), ..error.clone() }.warning()
 }
 
-fn warning(leaf: &CheckedLeaf) -> Option<Diagnostic> {
+pub(super) fn warning(leaf: &CheckedLeaf) -> Option<Diagnostic> {
     let theorem =
         if leaf.theorem.is_empty() { "an unnamed fact".to_owned() } else { format!("`{}`", leaf.theorem) };
     let subject = match (leaf.path.rsplit('.').next().filter(|it| !it.is_empty()), leaf.is_condition) {

@@ -688,7 +688,8 @@ impl<'a> Resolver<'a> {
     /// Declares a nested module, which can then be extended or instantiated. It is also resolved once with
     /// the result discarded, so that its errors are reported even if it is never used.
     pub(super) fn inner_module(&mut self, module: &'a ast::Module) {
-        let (visible, place) = (self.scope.n_declared(), self.scope.place());
+        let visible = self.scope.n_declared();
+        let place = self.scope.place();
         let inner = NestedModule { module, scope: self.scope.id, visible, place };
         if matches!(self.scope.role, ResolutionRole::Direct { .. }) {
             self.trial(|ctx| {

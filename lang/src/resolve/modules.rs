@@ -207,7 +207,7 @@ pub(crate) fn is_transparent(module: &ast::Module) -> bool {
 pub(crate) fn pragma(module: &ast::Module, def: &ast::OperatorDef) -> Option<bool> {
     let is_true =
         |expr: &ast::Expr| matches!(expr.kind.as_ref(), ast::ExprKind::Name(name) if name.text == "TRUE");
-    match module.name.text.as_str() {
+    match module.standard_name() {
         "Strategies" if module.standard => Some(true),
         // A user's own copy of this module defines the same pragmas.
         "TLAPS" if module.standard || is_true(&def.body) => Some(false),

@@ -194,8 +194,17 @@ impl<'a> Resolver<'a> {
             self.elaboration.named.insert(*id, claim);
         }
         if known.is_none() {
+            // As in TLAPS, a theorem may take the name of an earlier one. It is a new claim, so nothing is confused.
+            if self.is_name_of_claim(&name.text) {
+                self.scope.allow_hiding(&name.text);
+            }
             self.declare(name, meaning, is_local);
         }
+    }
+
+    fn is_name_of_claim(&self, name: &str) -> bool {
+        let meaning = self.scope.get(name).map(|entry| &entry.meaning);
+        matches!(meaning, Some(Meaning::Def { id, .. }) if self.elaboration.named.contains_key(id))
     }
 
     /// The meaning of the name of a claim in an expression. If the formula is `written`, a path can select its parts.
@@ -275,6 +284,7 @@ impl<'a> Resolver<'a> {
         self.out.proofs.leaves.push(Leaf {
             path,
             span,
+            proof_span: span,
             theorem,
             kind,
             goal,
@@ -307,7 +317,11 @@ impl<'a> Resolver<'a> {
                 return leaf.unwrap_or_else(|| self.leaf(&context, LeafKind::Bare, &error(span), span));
             }
         };
-        self.leaf(&context, kind, goal, span)
+        let leaf = self.leaf(&context, kind, goal, span);
+        if kind != LeafKind::Bare {
+            self.out.proofs.leaves[leaf].proof_span = proof.span;
+        }
+        leaf
     }
 }
 

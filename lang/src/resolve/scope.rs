@@ -230,7 +230,8 @@ impl<'a> Scope<'a> {
 
     /// Adds the names that precede a nested module in its enclosing scope `outer`, and the nested modules of that.
     pub(crate) fn surround(&mut self, outer: &Self, nested: &NestedModule<'_>) {
-        let (outer, visible) = (outer.with_bound(Vec::new()).at(nested.place), nested.visible);
+        let outer = outer.with_bound(Vec::new()).at(nested.place);
+        let visible = nested.visible;
         self.module =
             Rc::new(outer.module.iter().take(visible).map(|(n, e)| (n.clone(), e.clone())).collect());
         self.around = visible;
@@ -307,6 +308,13 @@ impl<'a> Scope<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Lets the next declaration of a module-level name hide it, as if it were a standard name.
+    pub(crate) fn allow_hiding(&mut self, name: &str) {
+        if let Some(entry) = Rc::make_mut(&mut self.module).get_mut(name) {
+            entry.standard = true;
+        }
     }
 
     /// Declares a nested module; `Err` holds another module with the same name.

@@ -129,7 +129,8 @@ impl<'a> Resolver<'a> {
         let Meaning::Def { id, .. } = *meaning else { return };
         let def = &self.out.defs[id];
         let (name, span) = (def.name.clone(), def.span);
-        let (scope, place) = (self.scope.id, self.scope.place());
+        let scope = self.scope.id;
+        let place = self.scope.place();
         let source = DefinitionSource { name, span, params, body, scope, bound, place };
         self.templates.sources.insert(id, source);
     }

@@ -88,6 +88,8 @@ pub struct Leaf {
     pub path: Vec<String>,
     /// Its statement.
     pub span: Span,
+    /// Its `BY`, `OBVIOUS` or `OMITTED`, or else its statement.
+    pub proof_span: Span,
     /// The theorem, or the assumption of an instance, whose proof it belongs to.
     pub theorem: ClaimId,
     /// How it is written.

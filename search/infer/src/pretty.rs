@@ -186,6 +186,26 @@ impl Implication {
         (0..binders.len()).map(guard).collect()
     }
 
+    /// Puts each test on which the value of an earlier literal depends before all others. TLC evaluates from the left,
+    /// so `f[t] = 1 => t = None` must be written `t # None => f[t] # 1`.
+    fn move_guards_first(&mut self) {
+        let n_premises = self.premises.len();
+        let conclusions = std::mem::take(&mut self.conclusions);
+        let literals: Vec<Expr> = self.premises.drain(..).chain(conclusions.iter().map(negate)).collect();
+
+        let mut others = Vec::new();
+        for (position, literal) in literals.iter().enumerate() {
+            if literals[..position].iter().any(|earlier| is_guard_of(literal, earlier)) {
+                self.premises.push(literal.clone());
+            } else if position < n_premises {
+                others.push(literal.clone());
+            } else {
+                self.conclusions.push(conclusions[position - n_premises].clone());
+            }
+        }
+        self.premises.append(&mut others);
+    }
+
     /// Builds the body, which is an implication if there are several literals.
     fn body(mut self, module: &Module) -> Option<Expr> {
         // Tests of tags and program counters come first, because they give the context for the rest.
@@ -195,6 +215,7 @@ impl Implication {
             K::Not(test) => !matches!(&test.kind, K::Equal(value, _) if module.sorts.is_union(&value.sort)),
             _ => true,
         });
+        self.move_guards_first();
         if self.conclusions.is_empty() {
             self.conclusions.push(negate(&self.premises.pop()?));
         }
@@ -207,6 +228,32 @@ impl Implication {
             None => conclusion,
         })
     }
+}
+
+/// Whether a premise is `t # c` or `t \in S` for a term `t` that a literal applies, selects from, or passes to a function.
+fn is_guard_of(premise: &Expr, literal: &Expr) -> bool {
+    let tested = match &premise.kind {
+        K::In(member, _) => member,
+        K::Not(test) => match &test.kind {
+            K::Equal(term, value) | K::Equal(value, term)
+                if is_literal(value) || matches!(value.kind, K::Constant(_)) =>
+            {
+                term
+            }
+            _ => return false,
+        },
+        _ => return false,
+    };
+    // A bound variable is in its domain already.
+    if matches!(tested.kind, K::Local(_) | K::Constant(_)) {
+        return false;
+    }
+    let tested = vcgen::alpha::key(tested);
+    any(literal, &mut |part| match &part.kind {
+        K::Index(function, argument) => [function, argument].iter().any(|it| vcgen::alpha::key(it) == tested),
+        K::Field(record, ..) => vcgen::alpha::key(record) == tested,
+        _ => false,
+    })
 }
 
 /// Orients an equation so that the variable bound first is on the left: `f[p] = f[q]`.

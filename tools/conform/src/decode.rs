@@ -77,7 +77,19 @@ impl<'p> Decoder<'p> {
         Ok(set(elements))
     }
 
-    fn object(&mut self, fields: Map<String, Json>, shape: &Shape<'_>) -> Result<Value, Problem> {
+    fn object(&mut self, mut fields: Map<String, Json>, shape: &Shape<'_>) -> Result<Value, Problem> {
+        // ITF writes a variant as a record with two fields. In TLA+, its tag is the one key of a function.
+        if self.program.has_variants
+            && !shape.has_field("tag")
+            && fields.len() == 2
+            && let Some(Json::String(tag)) = fields.get("tag").cloned()
+            && let Some(content) = fields.remove("value")
+        {
+            let tag = Value::Str(tag);
+            let content = self.value(content, &shape.values(Some(&tag)))?;
+            return Ok(Value::Function(vec![(tag, content)]));
+        }
+
         let (mut pairs, is_single) = (Vec::with_capacity(fields.len()), fields.len() == 1);
         for (name, value) in fields {
             match (name.starts_with('#'), is_single) {

@@ -29,6 +29,7 @@ mod log;
 mod mismatch;
 mod plan;
 mod search;
+mod states;
 mod step;
 
 pub use entry::{Line, Position, Problem};
@@ -38,4 +39,5 @@ pub use log::{InvalidLog, Log};
 pub use mismatch::Mismatch;
 pub use regex_lite::Regex;
 pub use search::{Failure, Options, Outcome, Report, validate};
+pub use states::read_states;
 pub use step::Gap;

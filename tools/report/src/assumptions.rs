@@ -78,13 +78,11 @@ pub(crate) fn lists_assumptions(run: &Run, status: ExitStatus) -> bool {
     run.model.is_some() && status == ExitStatus::Proved
 }
 
-/// The suffix of the verdict line, if assumptions were added: `; 2 assumptions added`. If the line lists those about
+/// The clause of the verdict line, if assumptions were added: `2 assumptions added`. If the conclusion lists those about
 /// constants, only the type premises are counted.
-pub fn added_suffix(run: &Run, lists_constants: bool) -> String {
-    match added_assumptions(run).filter(|added| added.is_type_premise() || !lists_constants).count() {
-        0 => String::new(),
-        n_added => format!("; {} added", counted(n_added, "assumption")),
-    }
+pub(crate) fn added_clause(run: &Run, lists_constants: bool) -> Option<String> {
+    let n_added = added_assumptions(run).filter(|added| added.is_type_premise() || !lists_constants).count();
+    (n_added > 0).then(|| format!("{} added", counted(n_added, "assumption")))
 }
 
 /// The error for an assumption that was not added.

@@ -16,10 +16,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::assumptions::{AssumedSort, assumed_sorts};
+use crate::caveats;
+use crate::conclusion::Conclusion;
 use crate::counterexample::brief::{step_lines, trace_lines};
 use crate::counterexample::cut;
 use crate::json::SCHEMA_VERSION;
-use crate::model::family_text;
+use crate::model::Family;
 use crate::text::{Style, module_diagnostics};
 use crate::{Request, short};
 
@@ -272,7 +274,8 @@ pub fn render_rest(
             open_steps::next_step(&open).unwrap_or_else(|| next_step(judgment, request, backup.is_some()));
         out = out + "next: " + &next + "\n";
     }
-    run.front.unnamed.describe(&(out + &summary(judgment))) + "\n"
+    let unnamed = &run.front.unnamed;
+    unnamed.describe(&out) + &conclusion(judgment).lines(|text| unnamed.describe(text))
 }
 
 /// Whether `--only` is absent, or names a formula or its obstacle.
@@ -351,12 +354,16 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
     }
 }
 
-/// The last line.
+/// The conclusion on one line.
 pub fn summary(judgment: &Judgment) -> String {
+    judgment.run.front.unnamed.describe(&conclusion(judgment).sentence())
+}
+
+fn conclusion(judgment: &Judgment) -> Conclusion {
     let Judgment { run, judged, .. } = judgment;
     let status = judgment.exit();
     if judged.is_empty() || matches!(status, ExitStatus::Internal | ExitStatus::Vacuous) {
-        return crate::text::verdict_line(run, status);
+        return crate::text::conclusion(run, status);
     }
 
     let n_properties = judged.iter().filter(|it| it.origin == Origin::Property).count();
@@ -364,8 +371,9 @@ pub fn summary(judgment: &Judgment) -> String {
         if n_properties == 1 { "1 property".to_owned() } else { format!("{n_properties} properties") };
     let all = format!("{properties} and {}", counted(judged.len() - n_properties, "conjunct"));
     if status == ExitStatus::Proved {
-        return format!("PROVED: {all} {}", family_text(run)).trim_end().to_owned()
-            + &crate::caveats::suffix(run, status);
+        return Conclusion::new(format!("PROVED: {all}"))
+            .for_family(Family::of(run))
+            .and(caveats::clauses(run, status));
     }
 
     let mut counts: IndexMap<&str, usize> =
@@ -376,5 +384,5 @@ pub fn summary(judgment: &Judgment) -> String {
     let counts: Vec<String> =
         counts.iter().filter(|(_, n)| **n > 0).map(|(label, n)| format!("{n} {label}")).collect();
     let verdict = if status == ExitStatus::Refuted { "FALSE" } else { "NOT PROVED" };
-    format!("{verdict}: of {all}, {}{}", counts.join(", "), crate::caveats::suffix(run, status))
+    Conclusion::new(format!("{verdict}: of {all}, {}", counts.join(", "))).and(caveats::clauses(run, status))
 }

@@ -54,9 +54,9 @@ impl Row {
             Some((_, rest)) => cut(rest, MAX_DETAIL),
             None => cut(line.split_once(": ").map_or(&*line, |(_, rest)| rest), MAX_DETAIL),
         };
-        let proved = run.proof.as_ref().map(|proof| {
-            let theorems = &proof.verdicts.theorems;
-            let n_proved = theorems.iter().filter(|it| it.status == TheoremStatus::Proved).count();
+        let proved = run.proof.as_ref().map(|_| {
+            let theorems = crate::rows::own_theorems(run);
+            let n_proved = theorems.iter().filter(|(_, it)| it.status == TheoremStatus::Proved).count();
             format!("{n_proved} of {}", theorems.len())
         });
 

@@ -15,6 +15,9 @@ use lang::typed::Module;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use crate::caveats;
+use crate::conclusion::{Clause, Conclusion};
+use crate::model::{family_text, proved_conclusion};
 use crate::states::{format_action, format_constants, trace_steps};
 use crate::text::Style;
 
@@ -82,8 +85,7 @@ pub fn render_text(inference: InferenceReport<'_>, style: Style) -> String {
             }
         }
     }
-    let _ = writeln!(out, "{}", verdict_line(inference.answer));
-    out
+    out + &conclusion(inference.answer).lines(str::to_owned)
 }
 
 fn format_invariants(answer: &InferenceResult) -> String {
@@ -282,9 +284,17 @@ fn unproved_theorems(answer: &InferenceResult) -> Vec<String> {
 
 /// The verdict line.
 fn verdict_line(answer: &InferenceResult) -> String {
+    conclusion(answer).sentence()
+}
+
+fn conclusion(answer: &InferenceResult) -> Conclusion {
     let left = unproved_theorems(answer);
     let run = proof_run(answer);
     let outcome = run.and_then(|run| run.model.as_ref());
+    let partial = |how: &str, rest: &str| {
+        let verdict = format!("PARTIAL: the invariants are proved ({how}), but {rest}");
+        Conclusion::new(verdict).and([Clause::Brief("run `prove` for details".to_owned())])
+    };
     let proved = |how: &str| match left[..] {
         [] if status(answer) != ExitStatus::Proved => {
             let errors = run
@@ -295,23 +305,15 @@ fn verdict_line(answer: &InferenceResult) -> String {
                 .filter(|it| it.severity == lang::diag::Severity::Error)
                 .map(|it| it.message.as_str())
                 .next();
-            format!(
-                "PARTIAL: the invariants are proved ({how}), but {}; run `prove` for details",
-                first.unwrap_or("not the whole configuration")
-            )
+            partial(how, first.unwrap_or("not the whole configuration"))
         }
         [] => {
-            let suffix = run
-                .map(|run| {
-                    crate::model::proved_suffix(run) + &crate::caveats::suffix(run, ExitStatus::Proved)
-                })
-                .unwrap_or_default();
-            format!("PROVED: {how}{}{suffix}", if suffix.starts_with(' ') { "," } else { "" })
+            let Some(run) = run else { return Conclusion::new(format!("PROVED: {how}")) };
+            let comma = if family_text(run).is_empty() { "" } else { "," };
+            proved_conclusion(format!("PROVED: {how}{comma}"), run)
+                .and(caveats::clauses(run, ExitStatus::Proved))
         }
-        _ => format!(
-            "PARTIAL: the invariants are proved ({how}), but not {}; run `prove` for details",
-            listed(&left)
-        ),
+        _ => partial(how, &format!("not {}", listed(&left))),
     };
     match &answer.outcome {
         InferenceOutcome::AlreadyProved(_) => proved("no more conjuncts are needed"),
@@ -324,15 +326,15 @@ fn verdict_line(answer: &InferenceResult) -> String {
                 .unwrap_or_default();
             proved(&format!("with {}{assumed}", format_addition(found)))
         }
-        InferenceOutcome::Violation(found) => match passed_check(answer) {
+        InferenceOutcome::Violation(found) => Conclusion::new(match passed_check(answer) {
             Some(summary) => format!(
                 "NOT FOUND: {summary}, but `{}` is violated with other constants or beyond a constraint",
                 found.claim
             ),
             None => format!("VIOLATED: {}", found.claim),
-        },
+        }),
         InferenceOutcome::Partial(found) if found.open.is_empty() && !found.dead_actions.is_empty() => {
-            format!("VACUOUS: {} is never enabled", listed(&found.dead_actions))
+            Conclusion::new(format!("VACUOUS: {} is never enabled", listed(&found.dead_actions)))
         }
         InferenceOutcome::Partial(found) => {
             let why = match found.stopped {
@@ -342,7 +344,7 @@ fn verdict_line(answer: &InferenceResult) -> String {
                 Some(engine::stop::Reason::Memory) => "; out of memory",
                 None => "",
             };
-            format!("NOT FOUND: no invariant was proved{why}")
+            Conclusion::new(format!("NOT FOUND: no invariant was proved{why}"))
         }
     }
 }

@@ -7,12 +7,14 @@ use engine::confirmation::Confirmation;
 use engine::driver::{Run, exit};
 use engine::exit::ExitStatus;
 use engine::verdict::TheoremStatus;
-use engine::wording::listed;
+use engine::wording::{listed, listed_up_to};
 use indexmap::IndexMap;
 use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+/// The most confirmed theorems that a line names.
+const MAX_NAMES: usize = 8;
 /// Longer premises are left to the certificate.
 const MAX_PREMISES_LENGTH: usize = 400;
 
@@ -69,28 +71,25 @@ pub fn diagnostics(run: &Run) -> Vec<Diagnostic> {
     found
 }
 
-/// The end of a successful verdict line. A theorem is "confirmed" only if two provers agree on it.
-pub fn suffix(run: &Run) -> String {
-    let Some(confirmation) = of(run) else { return String::new() };
+/// The kernel's clause in a successful verdict line. A theorem is "confirmed" only if two provers agree on it.
+pub(crate) fn clause(run: &Run) -> Option<String> {
+    let confirmation = of(run)?;
     let n_all = confirmation.theorems.len();
     let n_accepted = n_all - confirmation.unconfirmed().len();
     let n_alone = proved_alone(run).iter().filter(|name| confirmation.confirms(name)).count();
     let n_confirmed = n_accepted - n_alone;
 
-    let has_others = marks(run).len() > n_all;
-    if n_accepted == 0 {
-        "; not confirmed by the kernel".to_owned()
+    Some(if n_accepted == 0 {
+        "not confirmed by the kernel".to_owned()
     } else if n_alone == n_all {
-        "; proved by the kernel".to_owned()
+        "proved by the kernel".to_owned()
     } else if n_alone > 0 {
-        format!("; the kernel proved {n_alone} and confirmed {n_confirmed}")
+        format!("the kernel proved {n_alone} and confirmed {n_confirmed} of {n_all}")
     } else if n_confirmed < n_all {
-        format!("; the kernel confirmed {n_confirmed}")
-    } else if has_others {
-        format!("; the kernel confirmed the {n_all} outside standard modules")
+        format!("the kernel confirmed {n_confirmed} of {n_all}")
     } else {
-        "; confirmed by the kernel".to_owned()
-    }
+        "confirmed by the kernel".to_owned()
+    })
 }
 
 /// The names of the theorems whose reported proofs are the kernel's own.
@@ -123,7 +122,7 @@ pub fn brief_text(run: &Run, confirmation: &Confirmation) -> String {
         confirmed(<[String]>::is_empty).into_iter().partition(|name| alone.contains(name));
     for (verb, names) in [("proved", proved), ("confirmed", agreed)] {
         if !names.is_empty() && !is_said {
-            let _ = writeln!(out, "kernel: {verb} {}", listed(&names));
+            let _ = writeln!(out, "kernel: {verb} {}", listed_up_to(&names, MAX_NAMES));
         }
     }
     if let names @ [_, ..] = &confirmed(|premises| !premises.is_empty())[..] {

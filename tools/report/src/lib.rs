@@ -4,6 +4,7 @@
 pub mod assumptions;
 pub mod baseline;
 pub mod caveats;
+mod conclusion;
 pub mod conjuncts;
 pub mod counterexample;
 pub mod digest;
@@ -27,6 +28,7 @@ pub mod mutate;
 pub mod origins;
 pub mod palette;
 pub mod picture;
+mod rows;
 pub mod sarif;
 pub mod schema_enums;
 pub mod short;
@@ -58,6 +60,8 @@ pub struct Request {
     pub include: Vec<PathBuf>,
     /// State predicates to prove as invariants (`--invariant`).
     pub invariants: Vec<String>,
+    /// The behaviors that `--init`, `--next` and `--cinit` name.
+    pub behavior: engine::configuration::Behavior,
     /// The configuration that `--config` names.
     pub config: Option<PathBuf>,
     /// Globs that select the obligations to prove; empty selects all.
@@ -94,6 +98,9 @@ impl Request {
         }
         if let Some(config) = &self.config {
             let _ = write!(command, " --config {}", shell_quote(&config.display().to_string()));
+        }
+        for word in self.behavior.arguments() {
+            let _ = write!(command, " {word}");
         }
         for invariant in &self.invariants {
             let _ = write!(command, " --invariant {}", shell_quote(invariant));

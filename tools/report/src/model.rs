@@ -3,15 +3,23 @@
 //! The proofs cover a family of models, which generalizes the configured one: a generalized constant ranges
 //! over sets of any size, or over numbers.
 
+use std::fmt::Write as _;
+
 use engine::driver::Run;
 use engine::driver::families::WiderProof;
 use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
 use engine::scope::{Scope, Scopes};
-use engine::wording::listed;
+use engine::wording::{counted, listed};
 use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
 use serde::Serialize;
+
+use crate::caveats::Caveat;
+use crate::conclusion::{Clause, Conclusion, width};
+
+/// The most names in a list of a last line that cannot have its whole scope.
+const MAX_NAMES: usize = 12;
 
 /// The model of the TLC configuration, and the family of models that the proofs cover.
 #[derive(Serialize, JsonSchema)]
@@ -73,38 +81,116 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
     }
 }
 
-/// The models that the proofs cover, as the end of a sentence: ``for all sizes of `Node`, with `Room = 2` ``. The
-/// theorems that are proved for a wider family follow with that.
-pub fn family_text(run: &Run) -> String {
-    let describe = |run: &Run, text: fn(&Scope) -> String| {
+/// The models that the proofs of a run cover, in words.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Family {
+    scope: Option<Scope>,
+    /// What is said instead of a scope.
+    remark: Option<&'static str>,
+    /// The clauses ``with `Room = 2` `` and ``without `Nat <- Few` ``.
+    conditions: Vec<String>,
+    /// The formulas of the first clause, and the overrides of the second.
+    assumed: Vec<String>,
+    dropped: Vec<String>,
+    /// A clause for the theorems of each wider family.
+    wider: Vec<String>,
+    /// Whether some of those have no proof for this one.
+    has_exceptions: bool,
+}
+
+impl Family {
+    pub(crate) fn of(run: &Run) -> Self {
+        let mut family = Self::without_wider(run);
+        for WiderProof { theorems, only_here, run } in run.wider() {
+            let text = Self::without_wider(run).own_text(Scope::partial_text);
+            family.has_exceptions |= !only_here.is_empty();
+            for (names, word) in [(theorems - only_here, "also"), (only_here.clone(), "instead")] {
+                if !names.is_empty() {
+                    family.wider.push(format!("{} {word} {text}", listed(&Vec::from_iter(names))));
+                }
+            }
+        }
+        family
+    }
+
+    fn without_wider(run: &Run) -> Self {
         // The scope and the conditions are those of the configured module, in which such a theorem may be false.
         if crate::steps::is_as_written(run) {
-            return "for the module that their proofs are about".to_owned();
+            return Self { remark: Some("for the module that their proofs are about"), ..Self::default() };
         }
         let scope = Scopes::of(run).and_then(|scopes| scopes.of_module());
-        let conditions = run.model.iter().flat_map(ModelOutcome::conditions);
-        scope.iter().map(text).chain(conditions).collect::<Vec<_>>().join(", ")
-    };
-
-    let mut parts = vec![describe(run, Scope::text)];
-    for WiderProof { theorems, only_here, run } in run.wider() {
-        for (names, word) in [(theorems - only_here, "also"), (only_here.clone(), "instead")] {
-            let names = Vec::from_iter(names);
-            parts.extend(
-                (!names.is_empty())
-                    .then(|| format!("{} {word} {}", listed(&names), describe(run, Scope::partial_text))),
-            );
+        let Some(outcome) = &run.model else { return Self { scope, ..Self::default() } };
+        Self {
+            scope,
+            conditions: outcome.conditions().collect(),
+            assumed: [&outcome.kept[..], &outcome.assumptions].concat(),
+            dropped: outcome.dropped.clone(),
+            ..Self::default()
         }
     }
-    parts.join("; ")
+
+    fn own_text(&self, of_scope: fn(&Scope) -> String) -> String {
+        let scope = self.scope.as_ref().map(of_scope).or(self.remark.map(str::to_owned));
+        scope.into_iter().chain(self.conditions.clone()).collect::<Vec<_>>().join(", ")
+    }
+
+    /// The end of a sentence: ``for all sizes of `Node`, with `Room = 2` ``. The theorems that are proved for a wider
+    /// family follow with that.
+    pub(crate) fn text(&self) -> String {
+        [&[self.own_text(Scope::text)], &self.wider[..]].concat().join("; ")
+    }
+
+    /// The same on several lines.
+    pub(crate) fn lines(&self) -> String {
+        let mut out = String::new();
+        for scope in self.scope.iter().map(Scope::text).chain(self.wider.clone()) {
+            let _ = writeln!(out, "scope: {scope}");
+        }
+        for (heading, formulas) in [("assuming", &self.assumed), ("without", &self.dropped)] {
+            if !formulas.is_empty() {
+                let _ = writeln!(out, "{heading}: {}", listed(formulas));
+            }
+        }
+        out
+    }
+
+    /// The scope and the number of conditions, with as many names as fit into some characters.
+    pub(crate) fn within(&self, room: usize) -> String {
+        let mut conditions = String::new();
+        if !self.assumed.is_empty() {
+            let _ = write!(conditions, ", with {}", counted(self.assumed.len(), "assumption"));
+        }
+        if !self.dropped.is_empty() {
+            let _ = write!(conditions, ", without {}", counted(self.dropped.len(), "override"));
+        }
+        if self.has_exceptions {
+            conditions.push_str(", some for other models");
+        }
+
+        let Some(scope) = &self.scope else {
+            return self.remark.unwrap_or("for the models above").to_owned() + &conditions;
+        };
+        let text = |n_names: usize| scope.abridged_text(n_names) + &conditions;
+        (1..=MAX_NAMES).rev().map(text).find(|text| width(text) <= room).unwrap_or_else(|| text(0))
+    }
+}
+
+/// The models that the proofs cover, as the end of a sentence.
+pub fn family_text(run: &Run) -> String {
+    Family::of(run).text()
+}
+
+/// A verdict that holds for the models that the proofs cover, with the checks that they do not cover.
+pub(crate) fn proved_conclusion(verdict: String, run: &Run) -> Conclusion {
+    let model_only = run.model.as_ref().and_then(ModelOutcome::model_only_text);
+    Conclusion::new(verdict)
+        .for_family(Family::of(run))
+        .and(model_only.map(|text| Clause::Caveat(Caveat::new(text))))
 }
 
 /// The text after `PROVED: 2 theorems`: the models covered, and the properties that were only model checked.
 pub fn proved_suffix(run: &Run) -> String {
-    let family = family_text(run);
-    let mut parts = vec![if family.is_empty() { family } else { format!(" {family}") }];
-    parts.extend(run.model.as_ref().and_then(ModelOutcome::model_only_text));
-    parts.join("; ")
+    proved_conclusion(String::new(), run).sentence()
 }
 
 /// The line that names the facts that could not be evaluated on the model, if there are any.

@@ -67,17 +67,17 @@ pub(crate) fn note(run: &Run) -> Option<String> {
     (!counts.is_empty()).then(|| format!("{}: {}", counted(leaves.len(), "written step"), counts.join(", ")))
 }
 
-/// What the last line says of the steps that do not hold, and of replacements.
-pub(crate) fn suffix(run: &Run) -> String {
-    open_steps(run)
-        + if is_as_written(run) { "; written proofs are about the module without replacements" } else { "" }
-}
-
-fn open_steps(run: &Run) -> String {
-    match run.front.checked_leaves().iter().filter(|it| !it.answer.holds()).count() {
-        0 => String::new(),
-        n_open => format!("; {} not proved", counted(n_open, "written step")),
+/// What the conclusion says of the steps that do not hold, and of replacements.
+pub(crate) fn clauses(run: &Run) -> Vec<String> {
+    let mut clauses = Vec::new();
+    let n_open = run.front.checked_leaves().iter().filter(|leaf| !leaf.answer.holds()).count();
+    if n_open > 0 {
+        clauses.push(format!("{} not proved", counted(n_open, "written step")));
     }
+    if is_as_written(run) {
+        clauses.push("written proofs are about the module without replacements".to_owned());
+    }
+    clauses
 }
 
 /// Whether a written proof counts although the configuration replaces definitions, which it does not know of.

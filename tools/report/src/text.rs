@@ -10,7 +10,7 @@ use codespan_reporting::files::SimpleFiles;
 use codespan_reporting::term;
 use codespan_reporting::term::termcolor::Buffer;
 use engine::assumptions::added_assumptions;
-use engine::driver::{Front, Proof, Run, exit, exit_of_proof};
+use engine::driver::{Front, ORIGIN_NOTE, Proof, Run, exit, exit_of_proof};
 use engine::exit::ExitStatus;
 use engine::imported;
 use engine::model::CheckEnd;
@@ -31,10 +31,12 @@ use vcgen::obligation::{ClosingMethod, ObligationIdx, ObligationKind, TheoremPla
 use vcgen::print;
 
 use super::assumptions::{added_notes, lists_assumptions};
+use super::conclusion::{Clause, Conclusion};
 use super::digest::{Digest, select_findings};
 use super::findings::{Priority, run_level_problems};
 use super::json::status_name;
-use super::model::{family_note, proved_suffix};
+use super::model::{family_note, proved_conclusion};
+use super::rows::{Rows, own_theorems};
 use super::totals::{Totals, format_method_counts};
 use super::{Request, caveats, describe_verdict, first_failure};
 
@@ -43,6 +45,8 @@ const N_HARDEST: usize = 3;
 
 /// Length of a note, in bytes, beyond which only `-v` shows its formulas.
 const MAX_NOTE: usize = 200;
+/// The most conjuncts of an invariant that a note shows without `-v`.
+const MAX_NOTE_LINES: usize = 6;
 
 /// Verbosity and color settings of a human-readable report.
 #[derive(Clone, Copy, Debug)]
@@ -75,8 +79,9 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
 
         if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
             let _ = writeln!(out, "{}: module {}\n", run.front.file.display(), run.front.ast.name.text);
-            for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-                write_theorem(&mut out, plan, verdict);
+            let rows = Rows::new(run);
+            for (plan, verdict) in own_theorems(run) {
+                rows.write(&mut out, plan, verdict);
                 if !is_short {
                     write_details(&mut out, decomposition, proof, plan, verdict, style);
                 }
@@ -93,7 +98,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
                     let _ = writeln!(out, "`-v` shows {}\n", counted(n_others, "more finding"));
                 }
                 write_totals(&mut out, run, proof, decomposition, style);
-                write_unproved(&mut out, proof, decomposition);
+                write_unproved(&mut out, run);
                 first
             };
             out.extend(
@@ -101,6 +106,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
             );
         } else if let Some(outcome) = &run.model {
             out.push_str(&module_diagnostics(&run.front, &outcome.diagnostics, style));
+            out.push_str(&crate::rows::of_model_check(run));
         }
     }
     if let Some(rechecked) = run.proof.as_ref().and_then(|proof| proof.recheck.as_ref()) {
@@ -128,8 +134,8 @@ pub fn render_conclusion(run: &Run, style: Style) -> String {
     for remark in run.proof.iter().flat_map(run_level_problems) {
         let _ = writeln!(out, "{remark}");
     }
-    let _ = writeln!(out, "{}", verdict_line(run, exit(run)));
-    run.front.unnamed.describe(&out)
+    let unnamed = &run.front.unnamed;
+    unnamed.describe(&out) + &conclusion(run, exit(run)).lines(|text| unnamed.describe(text))
 }
 
 /// The first line of a report: the result of the model check, unless it is a violation.
@@ -150,56 +156,62 @@ pub(crate) fn write_added_assumptions(out: &mut String, run: &Run) {
     }
 }
 
-/// The verdict line: the overall result, its scope, the implicit assumptions or their number, and the kernel's
-/// result.
+/// The whole conclusion on one line: the overall result, its scope, the implicit assumptions or their number, the
+/// kernel's result and the caveats.
 pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
-    let line = verdict_without_assumptions(run, status);
-    run.front.unnamed.describe(&(line + &caveats::suffix(run, status)))
+    run.front.unnamed.describe(&conclusion(run, status).sentence())
 }
 
-fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
+pub(crate) fn conclusion(run: &Run, status: ExitStatus) -> Conclusion {
+    verdict_with_scope(run, status).and(caveats::clauses(run, status))
+}
+
+fn verdict_with_scope(run: &Run, status: ExitStatus) -> Conclusion {
     let of_proof = proof_verdict(run, status);
     let is_whole = |proof: &Proof| proof.verdicts.exit() == ExitStatus::Proved;
     if let Some(denial) = caveats::denial(run).filter(|_| run.proof.as_ref().is_some_and(is_whole)) {
-        return format!("DENIED: {denial}, although the theorems are proved{}", proved_suffix(run));
+        return proved_conclusion(format!("DENIED: {denial}, although the theorems are proved"), run);
+    }
+    if status == ExitStatus::Proved {
+        return proved_conclusion(of_proof, run);
     }
 
-    let Some(outcome) = &run.model else {
-        return if status == ExitStatus::Proved { of_proof + &proved_suffix(run) } else { of_proof };
-    };
+    let Some(outcome) = &run.model else { return Conclusion::new(of_proof) };
     let summary = outcome.check.summary();
     let unhonored = outcome.diagnostics.iter().find(|it| it.code.0 == "not-honored");
     let is_unhonored = unhonored.is_some() || matches!(outcome.check.end, CheckEnd::EvaluationError(_));
     match status {
         ExitStatus::Refuted if matches!(outcome.check.end, CheckEnd::Violated(_)) => {
-            format!("VIOLATED: {summary}")
+            Conclusion::new(format!("VIOLATED: {summary}"))
         }
         ExitStatus::Internal if matches!(outcome.check.end, CheckEnd::InternalError(_)) => {
-            format!("NOT PROVED: {summary}")
+            Conclusion::new(format!("NOT PROVED: {summary}"))
         }
-        ExitStatus::Proved => of_proof + &proved_suffix(run),
-        ExitStatus::NothingSelected => format!("{of_proof} by a proof; {summary}"),
+        ExitStatus::NothingSelected => {
+            Conclusion::new(format!("{of_proof} by a proof")).and([Clause::Detail(summary)])
+        }
         // Only a theorem of the module itself has failed, which TLC would ignore.
         ExitStatus::Refuted | ExitStatus::Undecided if outcome.are_properties_proved && !is_unhonored => {
-            format!("{of_proof}; the configured properties are proved{}", proved_suffix(run))
+            proved_conclusion(format!("{of_proof}; the configured properties are proved"), run)
         }
         ExitStatus::Undecided if run.proof.is_none() => {
             let mut errors = run.front.diagnostics.iter().chain(&outcome.diagnostics);
             let first = errors.find(|it| it.severity == Severity::Error || it.code == Code("stopped"));
-            format!(
-                "NOT PROVED: {summary}; no proof: {}",
-                first.map_or("stopped before any proof was attempted", |it| &it.message)
-            )
+            let reason = first.map_or("stopped before any proof was attempted", |it| &it.message);
+            Conclusion::new(format!("NOT PROVED: {summary}"))
+                .and([Clause::Detail(format!("no proof: {reason}"))])
         }
         ExitStatus::Undecided => {
-            let family = family_note(run).map(|note| format!("; {}", note.message)).unwrap_or_default();
-            format!("{of_proof}; {}{family}", unhonored.map_or(&summary, |it| &it.message))
+            let of_model = unhonored.map_or(summary, |it| it.message.clone());
+            let details = [of_model].into_iter().chain(family_note(run).map(|note| note.message));
+            Conclusion::new(of_proof).and(details.map(Clause::Detail))
         }
-        ExitStatus::Regressed
+        ExitStatus::Proved
+        | ExitStatus::Regressed
         | ExitStatus::Vacuous
         | ExitStatus::Refuted
         | ExitStatus::Usage
-        | ExitStatus::Internal => of_proof,
+        | ExitStatus::Internal => Conclusion::new(of_proof),
     }
 }
 
@@ -212,9 +224,9 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
             _ => format!("NOT CHECKED: {}", counted(n_errors, "error")),
         };
     };
-    let theorems = &proof.verdicts.theorems;
+    let theorems = own_theorems(run);
     let count = |is_wanted: fn(&TheoremStatus) -> bool| {
-        theorems.iter().filter(|verdict| is_wanted(&verdict.status)).count()
+        theorems.iter().filter(|(_, verdict)| is_wanted(&verdict.status)).count()
     };
     let n_proved = count(|theorem_status| matches!(theorem_status, TheoremStatus::Proved));
     let n_all = counted(theorems.len(), "theorem");
@@ -297,20 +309,6 @@ fn dead_actions(run: &Run, proof: &Proof) -> Option<Vec<String>> {
         }
     }
     (!names.is_empty()).then(|| names.into_iter().collect())
-}
-
-fn write_theorem(out: &mut String, plan: &TheoremPlan, verdict: &TheoremVerdict) {
-    if verdict.status == TheoremStatus::NotSelected {
-        return;
-    }
-    let by = verdict.alternative.map(|idx| format!(", {}", plan.alternatives[idx].name)).unwrap_or_default();
-    let _ = writeln!(
-        out,
-        "{}: {} ({}{by})",
-        plan.name,
-        status_label(&verdict.status),
-        counted(verdict.needed.len(), "obligation"),
-    );
 }
 
 /// Writes the liveness proof of a theorem, and with `-v` its obligations.
@@ -519,34 +517,56 @@ fn write_totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Deco
         );
     }
     write_added_assumptions(out, run);
-    out.extend(caveats::notes(run).iter().map(|note| format!("note: {note}\n")));
+    out.extend(caveats::remarks(run).iter().map(|note| format!("note: {note}\n")));
     for note in &tree.notes {
-        let _ = writeln!(out, "note: {}", if style.detail > 1 { note.clone() } else { abridge(note) });
+        if let Some(note) = if style.detail > 1 { Some(note.clone()) } else { abridge(note) } {
+            let _ = writeln!(out, "note: {note}");
+        }
     }
     if style.detail > 1 {
         statistics(out, run, proof, decomposition);
     }
-    let _ = writeln!(
-        out,
-        "{}, {} proved ({}); {}, {}",
-        counted(totals.needed.len(), "obligation"),
-        totals.n_proved(),
-        totals.format_methods(),
-        format_resource_units(totals.rlimit),
-        format_seconds(run.front.times.total()),
-    );
+
+    let n_needed = counted(totals.needed.len(), "obligation");
+    let time = format_seconds(run.front.times.total());
+    if run.model.is_some() && style.detail < 2 && totals.n_proved() == totals.needed.len() {
+        let _ = writeln!(out, "{n_needed}, {time}");
+    } else {
+        let cost = format_resource_units(totals.rlimit);
+        let _ = writeln!(
+            out,
+            "{n_needed}, {} proved ({}); {cost}, {time}",
+            totals.n_proved(),
+            totals.format_methods()
+        );
+    }
 }
 
-/// A note of one very long line, without the formulas that it lists.
-fn abridge(note: &str) -> String {
+/// A note as it is shown without `-v`, if it is.
+fn abridge(note: &str) -> Option<String> {
+    // The first line of the report names the configuration.
+    if note.starts_with(ORIGIN_NOTE) {
+        return None;
+    }
+    if let Some((heading, conjuncts)) = note.split_once(":\n").filter(|(_, rest)| rest.starts_with("  /\\ "))
+    {
+        let n_conjuncts = conjuncts.lines().count();
+        let is_long = n_conjuncts > MAX_NOTE_LINES;
+        return Some(if is_long {
+            format!("{heading}, and `-v` shows its {n_conjuncts} conjuncts")
+        } else {
+            note.to_owned()
+        });
+    }
+
     let is_long = note.len() > MAX_NOTE && !note.contains('\n');
     let mut quotes = note.match_indices('`').map(|(at, _)| at);
     // Cut before the first formula that does not fit.
     let cut = std::iter::from_fn(|| quotes.next().zip(quotes.next())).find(|(_, close)| *close > MAX_NOTE);
-    match cut.filter(|_| is_long) {
+    Some(match cut.filter(|_| is_long) {
         Some((open, _)) => format!("{}... (`-v` shows the rest)", &note[..open]),
         None => note.to_owned(),
-    }
+    })
 }
 
 /// Writes the numbers of vacuity checks, `BY` hints and proof lines.
@@ -567,9 +587,9 @@ fn statistics(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomp
 }
 
 /// Names the theorems that are not proved, by status.
-fn write_unproved(out: &mut String, proof: &Proof, decomposition: &Decomposition) {
+fn write_unproved(out: &mut String, run: &Run) {
     let mut by_status: IndexMap<&str, Vec<String>> = IndexMap::new();
-    for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
+    for (plan, verdict) in own_theorems(run) {
         if verdict.status.exit() != ExitStatus::Proved {
             by_status.entry(status_label(&verdict.status)).or_default().push(plan.name.clone());
         }

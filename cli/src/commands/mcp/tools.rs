@@ -69,7 +69,7 @@ const RLIMIT: Parameter = optional(
     "The budget of the largest solver call, in resource units.",
 );
 
-const TOOLS: [Tool; 5] = [
+const TOOLS: [Tool; 6] = [
     Tool {
         name: "check",
         description: "Checks the syntax, names and sorts of a TLA+ module, without any proof.",
@@ -136,6 +136,22 @@ const TOOLS: [Tool; 5] = [
             JOBS,
             TIME_LIMIT,
             VERBOSE,
+        ],
+    },
+    Tool {
+        name: "eval",
+        description: "Evaluates TLA+ expressions in the scope of a module, with the constants of its configuration. \
+                      With a saved trace, they are evaluated in each state, or in each step if they have primes.",
+        parameters: &[
+            FILE,
+            Parameter {
+                is_required: true,
+                ..optional("expressions", Kind::Texts, None, "Expressions in TLA+.")
+            },
+            optional("trace", Kind::Text, Some("--trace"), "The path of a trace in ITF, or in TLC's JSON."),
+            CONFIG,
+            INCLUDE,
+            TIME_LIMIT,
         ],
     },
     Tool {

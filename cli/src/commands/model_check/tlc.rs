@@ -63,7 +63,8 @@ pub(crate) fn run(options: &JvmOptions, words: &[String]) -> Result<u8> {
 
     let result = Arc::clone(&exit_code);
     waiting.supervise(move || {
-        let (console, started) = (&invocation.console, Instant::now());
+        let console = &invocation.console;
+        let started = Instant::now();
         let checked = check(&invocation, &supervisor);
         result.store(
             checked.unwrap_or_else(|error| {

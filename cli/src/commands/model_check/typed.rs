@@ -42,6 +42,12 @@ pub(super) fn check(
     if module.variables.is_empty() && untyped.root.units.iter().any(has_assumptions) {
         return configured::check(untyped, request);
     }
+    // The specification may be among the definitions that have no sorts.
+    if specification::main_spec(module).is_none()
+        && let Ok(checked) = configured::check(untyped.clone(), request)?
+    {
+        return Ok(Ok(checked));
+    }
     let found = instance::find_instance(
         module,
         &args.instance,

@@ -57,8 +57,11 @@ pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result
         let proved = model.and_then(|model| {
             let known = KnownRuns::default();
             let last_report = {
-                let (known, results, args, name, model) =
-                    (known.clone(), Arc::clone(&results), args.clone(), name.clone(), model.clone());
+                let known = known.clone();
+                let results = Arc::clone(&results);
+                let args = args.clone();
+                let name = name.clone();
+                let model = model.clone();
                 move |reason| {
                     let mut results = lock(&results);
                     results.add(&args, &name, &model, known.take_stopped(reason), style)?;

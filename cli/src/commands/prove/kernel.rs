@@ -149,6 +149,11 @@ impl<'a> KernelRun<'a> {
                 .filter(|it| it.theorem == plan.name && it.answer.holds())
                 .count();
         }
+        // A theorem of the library counts only through the user's theorems that need it.
+        let is_own = |name: &str| {
+            theorems().all(|(plan, _)| plan.name != name || plan.root || !is_standard(plan.span.file))
+        };
+        confirmation.theorems.retain(|theorem| is_own(&theorem.name));
         confirmation.theorems.sort_by_key(|it| theorems().position(|(plan, _)| plan.name == it.name));
         confirmation.is_required = self.is_required;
         for theorem in &mut confirmation.theorems {
@@ -177,7 +182,10 @@ impl<'a> KernelRun<'a> {
 
         // The kernel cannot be interrupted while it builds terms, so its thread is left behind if necessary.
         let mut outlines = outlines(run, &self.session.solving(self.stop, &unwatched))?;
-        outlines.iter_mut().filter(|_| !self.is_required).for_each(Outline::retain_sorted_proofs);
+        if !self.is_required {
+            outlines.iter_mut().for_each(Outline::retain_sorted_proofs);
+            outlines.last_mut().into_iter().for_each(Outline::retain_used_library);
+        }
         let (source, solver) = (confirm::source(&run.front), Arc::clone(&pool));
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));

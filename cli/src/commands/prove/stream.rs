@@ -64,7 +64,8 @@ impl<'a> ReportStream<'a> {
             printed.text.push_str(&text);
             printed.violations.push(PrintedViolation { file: file.clone(), diagnostic });
         } else if printed.mentioned.replace(file.clone()).as_ref() != Some(file) {
-            watcher.show_counterexample(&found.decomposition.tree.obligations[found.obligation].id);
+            let theorem = &found.decomposition.program.module.facts[found.fact].name;
+            watcher.show_obstacle(&found.front.unnamed.describe(theorem));
         }
     }
 

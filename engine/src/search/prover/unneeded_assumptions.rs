@@ -24,7 +24,8 @@ impl Prover<'_> {
             return Ok(false);
         }
 
-        let (all, mut has_dropped) = (self.pool.decomposition.implicit_facts(), false);
+        let all = self.pool.decomposition.implicit_facts();
+        let mut has_dropped = false;
         for fact in all.clone().rev() {
             let users = self.users_of(fact, used);
             if users.is_empty() {

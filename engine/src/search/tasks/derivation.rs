@@ -24,7 +24,8 @@ impl Prover<'_> {
     /// Derives theorems as they are written, and solves them together. Those that an earlier run has proved in another
     /// way are left to its replay.
     pub(in crate::search) fn first_pass(&mut self, stored: &StoredProof) -> Result<()> {
-        let (decomposition, goals) = (&self.pool.decomposition, &self.pool.goals);
+        let decomposition = &self.pool.decomposition;
+        let goals = &self.pool.goals;
         let program = &decomposition.program;
         let theorem = |goal: &GoalId| &program.module.facts[goals[*goal].fact];
         let is_included = |goal: &GoalId| match self.plan.first_pass {

@@ -50,6 +50,7 @@ impl<'a> Resolver<'a> {
             if let Some(leaf) = self.out.proofs.claims[id].leaf() {
                 let leaf = &mut self.out.proofs.leaves[leaf];
                 leaf.span = written.span;
+                leaf.proof_span = written.span;
                 leaf.citations.claims.extend(whole.claims);
             }
         }

@@ -234,7 +234,8 @@ impl<'w> Reader<'w> {
             "-simulate" | "-generate" => self.read_simulation()?,
             "-dump" => self.read_dump()?,
             "-dumptrace" => {
-                let (format, file) = (TraceFormat::named(self.value(word)?)?, self.value(word)?);
+                let format = TraceFormat::named(self.value(word)?)?;
+                let file = self.value(word)?;
                 self.trace_files.push((format, file.into()));
             }
             "-suppressmessages" => self.codes(word).map(|codes| self.suppressed_codes.extend(codes))?,

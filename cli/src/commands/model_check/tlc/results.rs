@@ -24,7 +24,8 @@ struct Writer<'a> {
 
 /// Writes the result, and returns the exit code.
 pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Result<u8> {
-    let (report, console) = (&checked.report, &invocation.console);
+    let report = &checked.report;
+    let console = &invocation.console;
     let writer = Writer {
         checked,
         invocation,
