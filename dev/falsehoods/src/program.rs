@@ -19,6 +19,9 @@ pub(crate) const CERTIFICATE: &str = "certificate.json";
 
 const REPORT: &str = "report.json";
 
+/// The report in the format `short`, whose last line has the whole conclusion.
+const SHORT_REPORT: &str = "report.txt";
+
 /// The exit code of an error in a module or a configuration.
 const INPUT_ERROR: i32 = 2;
 
@@ -31,8 +34,8 @@ pub(crate) struct Outcome {
     pub(crate) exit_code: Option<i32>,
     /// The JSON report, or null.
     pub(crate) report: Value,
-    /// The last line of the text report of `prove`.
-    pub(crate) last_line: String,
+    /// The conclusion of `prove` on one line: the verdict, its scope and its caveats.
+    pub(crate) conclusion: String,
     /// The certificate that `prove` has written, or null.
     pub(crate) certificate: Value,
 }
@@ -51,16 +54,17 @@ pub(crate) fn run(make_command: MakeCommand<'_>, input: &Input) -> io::Result<Ou
         command.args(["--format", "json"]);
     } else {
         command.args(["--quiet", "--emit", &format!("json={REPORT}")]);
+        command.args(["--emit", &format!("short={SHORT_REPORT}")]);
     }
     let output = command.output()?;
 
     let parse = |bytes: &[u8]| serde_json::from_slice(bytes).unwrap_or(Value::Null);
     let read = |name: &str| parse(&fs::read(work.join(name)).unwrap_or_default());
-    let text = String::from_utf8_lossy(&output.stdout);
+    let text = fs::read_to_string(work.join(SHORT_REPORT)).unwrap_or_default();
     Ok(Outcome {
         exit_code: output.status.code(),
         report: if is_confirm { parse(&output.stdout) } else { read(REPORT) },
-        last_line: text.lines().last().unwrap_or_default().to_owned(),
+        conclusion: text.lines().last().unwrap_or_default().to_owned(),
         certificate: if is_confirm { Value::Null } else { read(CERTIFICATE) },
     })
 }
@@ -89,7 +93,7 @@ impl Outcome {
 
     /// Whether the run was stopped by its time limit.
     pub(crate) fn is_out_of_time(&self) -> bool {
-        self.last_line.contains("out of time")
+        self.conclusion.contains("out of time")
     }
 
     /// Whether a diagnostic says that a construct is not supported.
@@ -97,9 +101,9 @@ impl Outcome {
         self.modules().iter().any(|module| module["diagnostics"].to_string().contains("is not supported"))
     }
 
-    /// Whether the last line limits a success to some sizes.
+    /// Whether the conclusion limits a success to some sizes.
     pub(crate) fn has_bounded_scope(&self) -> bool {
-        ["only for ", "sizes that the module allows"].iter().any(|phrase| self.last_line.contains(phrase))
+        ["only for ", "sizes that the module allows"].iter().any(|phrase| self.conclusion.contains(phrase))
     }
 
     /// Whether the report lists an assumption that the program has added.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::example::Example;
 use crate::program::Outcome;
 
-/// Phrases by which the last line of a success limits what it claims.
+/// Phrases by which the conclusion of a success limits what it claims.
 const CAVEATS: [&str; 5] = ["evaluation errors", "never took", "warning: ", "written step", NOT_RUN];
 
 const NOT_RUN: &str = "checks not run";
@@ -62,11 +62,11 @@ impl Standing {
             return Some("an internal error".to_owned());
         }
         // A written proof is about the module's own definitions, for which the theorem may well be true.
-        if edited.last_line.contains("about the module without replacements") {
+        if edited.conclusion.contains("about the module without replacements") {
             return None;
         }
-        // If an edit keeps a check from running, the last line can only say so. That excuses no false theorem.
-        let admits_new_gap = edited.last_line.contains(NOT_RUN) && !self.caveats.contains(NOT_RUN);
+        // If an edit keeps a check from running, the conclusion can only say so. That excuses no false theorem.
+        let admits_new_gap = edited.conclusion.contains(NOT_RUN) && !self.caveats.contains(NOT_RUN);
         let is_excused = admits_new_gap && self.exit_code == Some(VACUOUS);
         if let Some(name) = self.unproved.iter().find(|name| is_proved(edited, name) && !is_excused) {
             return Some(format!("`{name}` is proved"));
@@ -95,12 +95,12 @@ fn is_proved(outcome: &Outcome, name: &str) -> bool {
 }
 
 fn claims_all_sizes(outcome: &Outcome) -> bool {
-    outcome.last_line.contains("for all sizes")
+    outcome.conclusion.contains("for all sizes")
 }
 
 fn caveats(outcome: &Outcome) -> BTreeSet<String> {
     let mut caveats = BTreeSet::new();
-    for phrase in CAVEATS.into_iter().filter(|phrase| outcome.last_line.contains(phrase)) {
+    for phrase in CAVEATS.into_iter().filter(|phrase| outcome.conclusion.contains(phrase)) {
         caveats.insert(phrase.trim().to_owned());
     }
     if outcome.has_bounded_scope() {
