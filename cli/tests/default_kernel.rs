@@ -36,7 +36,7 @@ fn the_last_line_says_that_all_theorems_are_confirmed() {
 fn text_marks_each_theorem() {
     let text = report("human");
     assert!(text.contains("kernel: confirmed `Plain`\nkernel: not confirmed: `Hard` ("), "{text}");
-    assert!(text.ends_with("PROVED: 2 theorems; the kernel confirmed 1\n"), "{text}");
+    assert!(text.ends_with("PROVED: 2 theorems; the kernel confirmed 1 of 2\n"), "{text}");
 }
 
 #[test]
@@ -115,7 +115,7 @@ fn neither_the_cache_nor_the_number_of_workers_changes_the_result() {
     let cached = ["-j", "1", "--cache", "rw", "--cache-dir", &cache];
 
     let cold = prove(&cached);
-    assert!(cold.0 == Some(0) && cold.1.ends_with("the kernel confirmed 1\n"), "{cold:?}");
+    assert!(cold.0 == Some(0) && cold.1.ends_with("the kernel confirmed 1 of 2\n"), "{cold:?}");
     assert_eq!(prove(&cached), cold);
     assert_eq!(prove(&["-j", "2"]), cold);
 }

@@ -59,12 +59,20 @@ impl Server {
             (&result["structuredContent"], result["content"][0]["text"].as_str().expect("text"));
         Schema::new(listed["outputSchema"].clone()).assert_valid(tool, structured);
         assert_eq!(structured["text"], text);
-        assert!(
-            structured["verdict"].as_str().is_none_or(|it| text.lines().last() == Some(it)),
-            "{structured}"
-        );
+        assert!(structured["verdict"].as_str().is_none_or(|it| agrees_with(it, text)), "{structured}");
         assert!(!text.contains("has no effect") && !text.contains("details: "), "{text}");
         structured.clone()
+    }
+}
+
+/// Whether a verdict is the last line of a text report, with the end of each caveat in place of their number.
+fn agrees_with(verdict: &str, text: &str) -> bool {
+    let last = text.lines().last().unwrap_or_default();
+    let caveats = text.lines().filter_map(|line| line.strip_prefix("caveat: "));
+    let clauses: Vec<&str> = caveats.filter_map(|caveat| caveat.rsplit("; ").next()).collect();
+    match last.rsplit_once("; ") {
+        Some((start, _)) if !clauses.is_empty() => verdict == format!("{start}; {}", clauses.join("; ")),
+        Some(_) | None => verdict == last,
     }
 }
 
@@ -131,6 +139,25 @@ fn results_are_structured_also_from_the_cache() {
     let explained = server.call("explain", &json!({ "what": "Inv.init", "file": "Example.tla" }));
     assert_eq!([&explained["outcome"], &explained["formulas"][0]["status"]], ["success", "proved"]);
     assert_eq!(server.call("prove", &json!({}))["outcome"], "invalid-input");
+}
+
+#[test]
+fn expressions_are_evaluated_along_a_trace() {
+    let trace = r#"{"vars": ["n"], "states": [{"n": 0}, {"n": 2}]}"#;
+    let mut server = Server::start(&project("eval", &[("Endless.tla", ENDLESS), ("trace.json", trace)]));
+    let cases = [
+        ("n + 1", "success", "0: 1\n1: 3"),
+        ("unknown", "invalid-input", "error["),
+        (r"4 \div n", "undecided", "0: no value\n1: 2"),
+    ];
+    for (expression, outcome, start) in cases {
+        let arguments = json!({ "file": "Endless.tla", "expressions": [expression], "trace": "trace.json" });
+        let result = server.call("eval", &arguments);
+        assert!(
+            result["outcome"] == outcome && result["text"].as_str().unwrap().starts_with(start),
+            "{result}"
+        );
+    }
 }
 
 #[test]

@@ -9,8 +9,18 @@ fn the_help_leads_with_the_main_commands() {
         let lines = help.lines().skip_while(|line| *line != "Main commands:").skip(1);
         let names: Vec<&str> = lines.map_while(|line| line.split_whitespace().next()).collect();
 
-        assert_eq!(names, ["prove", "try", "model-check", "tlc", "translate", "explain"]);
+        assert_eq!(names, ["prove", "try", "model-check", "tlc", "tlapm", "translate", "eval", "explain"]);
         assert!(["pcal", "sany", "link"].iter().all(|name| help.contains(name)), "{help}");
+        assert!(help.lines().count() <= 50, "{help}");
+    }
+}
+
+#[test]
+fn the_old_names_of_commands_still_work() {
+    for (old, new) in [("certify", "cross-check"), ("conform", "validate-trace")] {
+        let (code, help) = run(&[old, "--help"]);
+        assert!(code == 0 && help.contains(&format!("Usage: paxprove {new} ")), "{help}");
+        assert_eq!(run(&[new, "--help"]), (code, help));
     }
 }
 

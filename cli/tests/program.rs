@@ -106,6 +106,13 @@ pub(crate) fn run(args: &[&str]) -> (i32, String) {
     (code, String::from_utf8(output.stdout).expect("a report is text"))
 }
 
+/// Whether a text report has a caveat with these words, and its last line ends with the number of caveats.
+pub(crate) fn has_caveat(report: &str, words: &str) -> bool {
+    let caveats: Vec<&str> = report.lines().filter_map(|line| line.strip_prefix("caveat: ")).collect();
+    let count = format!("; {} caveat{}\n", caveats.len(), if caveats.len() == 1 { "" } else { "s" });
+    report.ends_with(&count) && caveats.iter().any(|caveat| caveat.contains(words))
+}
+
 /// The id of a child process.
 pub(crate) fn pid(child: &Child) -> Pid {
     Pid::from_raw(child.id().try_into().expect("a valid process id"))

@@ -46,7 +46,10 @@ Inv == x # {avoided}"
     };
 
     let (code, text) = prove(5_000, 7, "10");
-    assert!(code == 0 && text.contains("1 model-check") && text.ends_with("for this model\n"), "{text}");
+    assert!(
+        code == 0 && text.contains("(1 obligation, model-check)") && text.ends_with("for this model\n"),
+        "{text}"
+    );
 
     let (code, text) = prove(5_000, 4_100, "10");
     assert!(code == 1 && text.contains("x = 4100"), "{text}");
@@ -67,7 +70,7 @@ fn a_search_that_leaves_out_behaviors_is_no_proof() {
     ];
     for (name, definitions, config) in cases {
         let (_, text) = prove_without_inference(name, definitions, config);
-        assert!(text.contains("holds in all") && !text.contains("1 model-check"), "{name}: {text}");
+        assert!(text.contains("holds in all") && !text.contains(", model-check)"), "{name}: {text}");
     }
 }
 
@@ -99,7 +102,7 @@ fn a_search_proves_liveness_only_if_a_fair_behavior_exists() {
     };
 
     let (code, text) = prove("fair", "{27}", "WF_x(Next)", 1);
-    assert!(code == 0 && text.contains("1 model-check"), "{text}");
+    assert!(code == 0 && text.contains("(1 obligation, model-check)"), "{text}");
 
     for (name, condition) in
         [("missing-action", "WF_x(Other)"), ("unreachable", "[]<>(x = 9)"), ("left", "<>[](x = 27)")]
@@ -112,7 +115,10 @@ fn a_search_proves_liveness_only_if_a_fair_behavior_exists() {
     }
 
     let (_, text) = prove("partly-fair", "{0, 27}", "WF_x(Next) /\\ WF_x(Other)", 0);
-    assert!(text.contains("1 model-check") && text.contains("may hold only vacuously"), "{text}");
+    assert!(
+        text.contains("(1 obligation, model-check)") && text.contains("may hold only vacuously"),
+        "{text}"
+    );
 }
 
 #[test]

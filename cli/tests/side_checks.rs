@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use crate::program::{command, project};
+use crate::program::{command, has_caveat, project};
 
 const CHECK: &str = "INIT Init NEXT Next CHECK_DEADLOCK FALSE INVARIANT Inv";
 const THEOREM: &str = r"THEOREM Init /\ [][Next]_x => []Inv";
@@ -42,8 +42,13 @@ fn run_twice(folder: &Path, args: &[&str]) -> (i32, String) {
         (output.status.code().expect("an exit code"), String::from_utf8(output.stdout).expect("text"))
     });
 
-    assert_eq!((first.0, first.1.lines().last()), (second.0, second.1.lines().last()), "{}", first.1);
+    assert_eq!((first.0, conclusion(&first.1)), (second.0, conclusion(&second.1)), "{}", first.1);
     second
+}
+
+/// The caveats of a report, and its last line.
+fn conclusion(report: &str) -> Vec<&str> {
+    report.lines().filter(|line| line.starts_with("caveat: ")).chain(report.lines().last()).collect()
 }
 
 /// Asserts the exit code of a command and a part of its last line. Returns its output.
@@ -60,6 +65,14 @@ fn assert_ends(folder: &Path, args: &[&str], code: i32, part: &str) -> String {
 #[track_caller]
 fn assert_verdict(folder: &Path, code: i32, part: &str) -> String {
     assert_ends(folder, &["M.tla", "--no-kernel"], code, part)
+}
+
+/// Asserts a success with a caveat. Returns the report.
+#[track_caller]
+fn assert_caveat(folder: &Path, words: &str) -> String {
+    let text = assert_verdict(folder, 0, "PROVED");
+    assert!(has_caveat(&text, words), "{text}");
+    text
 }
 
 fn json_report(folder: &Path) -> Value {
@@ -132,7 +145,7 @@ ASSUME Small == Limit \in 0..20";
 
     let text = assert_verdict(&with(25), 3, "the model was not checked");
     assert!(text.contains("`Small` is false"), "{text}");
-    let text = assert_verdict(&with(20), 0, "checks not run: `assumptions`");
+    let text = assert_caveat(&with(20), "the check `assumptions` was not run");
     assert!(text.contains("`Slow` could not be tested"), "{text}");
 }
 
@@ -171,7 +184,7 @@ Inv == x \in [Node -> 0..2] /\ \A n \in Node : x[n] # 2"
         assert_verdict(&with(guard), 7, "`Drop` is never enabled");
     }
     for guard in ["Lossy", "x[n] = 2"] {
-        assert_verdict(&with(guard), 0, "the model check never took `Drop`");
+        assert_caveat(&with(guard), "the model check never took `Drop`");
     }
     assert_eq!(json_report(&with("Lossy"))["model"]["never_taken"], json!(["Drop"]));
 }
@@ -185,7 +198,7 @@ Drop == x = 2 /\ x' = 0
 Step == Ask \/ Drop
 Next == Step /\ history' = x
 Inv == x \in 0..2";
-    assert_verdict(&model("conjoined", &[body], CHECK), 0, "the model check never took `Drop`");
+    assert_caveat(&model("conjoined", &[body], CHECK), "the model check never took `Drop`");
 }
 
 #[test]
@@ -221,7 +234,7 @@ Live == <>done";
     let config = "SPECIFICATION Spec PROPERTY Live";
 
     assert_verdict(&model("fair", &[body], &format!("{config} CONSTANT Size <- Few")), 7, "no fair behavior");
-    assert_verdict(&model("fair", &[body], config), 0, "checks not run: `fairness`");
+    assert_caveat(&model("fair", &[body], config), "the check `fairness` was not run");
 }
 
 #[test]
@@ -249,7 +262,7 @@ fn an_assumption_that_larger_sets_falsify_bounds_the_scope() {
     assert_eq!(json_report(&folder)["checks"].as_array().and_then(|it| it.last()), Some(&check));
 
     let unconfigured = model("pairs", &parts, "");
-    assert_verdict(&unconfigured, 0, "checks not run: `larger-sizes`");
+    assert_caveat(&unconfigured, "the check `larger-sizes` was not run");
     assert_eq!(json_report(&unconfigured)["theorems"][0]["scope"], "bounded");
 }
 
@@ -279,8 +292,10 @@ Inv == x \in [Node -> 1..10]";
     for (theorem, config) in [("", &*format!("{CHECK} CONSTANT Node = {{a, b}}")), (THEOREM, "")] {
         let with = |condition| model("injection", &[&body.replace("Condition", condition), theorem], config);
 
-        let text =
-            assert_verdict(&with(r"\A m, n \in Node : x[m] = x[n] => m = n"), 0, "not run: `larger-sizes`");
+        let text = assert_caveat(
+            &with(r"\A m, n \in Node : x[m] = x[n] => m = n"),
+            "the check `larger-sizes` was not run",
+        );
         assert!(!text.contains("for all sizes"), "{text}");
 
         // In TLC's order, billions of functions come before the first such state.
@@ -322,8 +337,12 @@ Next == \E n \in Node : x' = [x EXCEPT ![n] = 1]"
         let text =
             assert_verdict(&model(&format!("conditions-{name}"), &[&body, theorem], config), 0, "PROVED");
         let is_unbounded = text.contains("for all sizes");
-        let expected = if is_unbounded { "for all sizes of `Node`" } else { "not run: `larger-sizes`" };
-        assert!(text.lines().last().is_some_and(|line| line.contains(expected)), "{body}\n{text}");
+        let is_explained = if is_unbounded {
+            text.lines().last().is_some_and(|line| line.contains("for all sizes of `Node`"))
+        } else {
+            has_caveat(&text, "the check `larger-sizes` was not run")
+        };
+        assert!(is_explained, "{body}\n{text}");
         is_unbounded
     });
     assert_eq!(of_property, of_theorem, "{body}");

@@ -1,8 +1,8 @@
-//! Tests that common mistakes in a TLC model are named at once, or in the last line.
+//! Tests that common mistakes in a TLC model are named at once, or in a caveat.
 
 use std::process::Command;
 
-use crate::program::{project, run_in};
+use crate::program::{has_caveat, project, run_in};
 
 const CONFIG: &str = "INIT Init NEXT Next CONSTANT Item = 1..3 INVARIANT Inv\n";
 const SHOP: &str = r#"---- MODULE Shop ----
@@ -49,7 +49,7 @@ fn an_undefined_term_or_a_forgotten_variable_comes_first() {
 }
 
 #[test]
-fn the_last_line_names_a_warning_that_deny_makes_fail() {
+fn a_caveat_names_a_warning_that_deny_makes_fail() {
     let cases = [
         ("deadlock", SHOP.replace(" \\/ Return(i)", ""), CONFIG.to_owned(), "deadlock"),
         ("impossible-string", SHOP.replace("= \"sold\" =>", "= \"sodl\" =>"), CONFIG.to_owned(), "sodl"),
@@ -57,7 +57,7 @@ fn the_last_line_names_a_warning_that_deny_makes_fail() {
     ];
     for (warning, module, config, word) in cases {
         let (code, text) = prove(warning, &module, &config, &["--deny", "stale-translation"]);
-        assert!(code == 0 && last_line(&text).contains(word), "{text}");
+        assert!(code == 0 && has_caveat(&text, word), "{text}");
 
         let (code, text) = prove(warning, &module, &config, &["--deny", warning]);
         assert!(code == 3 && last_line(&text).starts_with("DENIED"), "{text}");

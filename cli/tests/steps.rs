@@ -44,7 +44,7 @@ fn a_false_step_fails_the_run_only_on_request() {
     let folder = example("request", MIXED);
     for _ in 0..2 {
         let (code, text) = run_in(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache"]);
-        assert!(code == 0 && text.contains("; 2 written steps not proved"), "{text}");
+        assert!(code == 0 && text.contains("\ncaveat: 2 written steps not proved\n"), "{text}");
         assert_eq!(
             run_in(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache", "--require-steps"]).0,
             3
@@ -158,7 +158,7 @@ LEMMA Step == Inv /\ Next => Inv'
 
     let (code, text) = run_in(&folder, &["M.tla", "--search", "1", "--require-steps"]);
     assert!(code != 0 && !text.contains("Inv: proved"), "{text}");
-    assert!(text.contains("; written proofs are about the module without replacements"), "{text}");
+    assert!(text.contains("\ncaveat: written proofs are about the module without replacements"), "{text}");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::program::{command, project, run_in};
+use crate::program::{command, has_caveat, project, run_in};
 use crate::schema::Schema;
 
 /// `Rate[visits]` is undefined beyond the constraint, so the sorted prover has no proof. `Counted` needs the type
@@ -39,14 +39,13 @@ fn succeeds(folder: &Path, args: &[&str]) -> String {
 fn a_proof_says_what_it_leaves_open_and_is_found_again() {
     let folder = bath("rerun", BATH, "Counted Alone");
     for _ in 0..2 {
-        let text = succeeds(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache"]);
+        let text = succeeds(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache", "-v"]);
         let last = text.lines().last().unwrap_or_default();
         assert!(
-            last.starts_with(
-                "PROVED: 2 theorems for all sizes of `Guest`; proved by the kernel; evaluation errors"
-            ),
+            last.starts_with("PROVED: 2 theorems for all sizes of `Guest`; proved by the kernel; "),
             "{text}"
         );
+        assert!(has_caveat(&text, "; evaluation errors"), "{text}");
         assert!(text.contains(r"/\ visits \in Nat"), "{text}");
     }
 
@@ -124,7 +123,7 @@ fn the_example_of_the_manual_is_proved_and_its_twin_is_not() {
     let page = include_str!("../../docs/untyped-proofs.md");
     let module = page.split("```").nth(1).and_then(|it| it.strip_prefix("pax\n")).expect("an example");
     let text = succeeds(&project("untyped-manual", &[("Example.tla", module)]), &["Example.tla"]);
-    assert!(text.contains("; evaluation errors are not excluded"), "{text}");
+    assert!(has_caveat(&text, "; evaluation errors are not excluded"), "{text}");
 
     let twin = module.replace("visits >= 0", r"fee \in Nat");
     let (code, text) = run_in(&project("untyped-manual-twin", &[("Example.tla", &twin)]), &["Example.tla"]);
@@ -181,7 +180,10 @@ fn a_theorem_without_sorts_is_proved_and_its_twin_is_not() {
     for _ in 0..2 {
         let text = succeeds(&folder, &args);
         assert!(text.contains("for the sizes that the module allows for `Guest`"), "{text}");
-        assert!(text.contains("checks not run: `dead-actions`") && !text.contains("error["), "{text}");
+        assert!(
+            has_caveat(&text, "the check `dead-actions` was not run") && !text.contains("error["),
+            "{text}"
+        );
 
         let (code, text) = run_in(&twin, &args);
         assert!(
@@ -246,7 +248,8 @@ Zeros == \A i \in DOMAIN s : s[i] = 0
 ====";
     let config = "INIT Init NEXT Next CONSTANTS Max = 2 Words <- Few INVARIANTS Short Zeros";
     let text = succeeds(&project("untyped-words", &[("M.tla", module), ("M.cfg", config)]), &["M.tla"]);
-    assert!(text.contains("with `Words <- Few`") && text.contains("; `Short` also for any `Max`"), "{text}");
+    assert!(text.contains("\nassuming: `Words <- Few`"), "{text}");
+    assert!(text.contains("\nscope: `Short` also for any `Max`"), "{text}");
 }
 
 #[test]

@@ -14,4 +14,4 @@ P == x = 5 => <>(x = 7)
 No initial state satisfies the premise of the property.
 run: ConditionWithoutSpec.tla --search 1
 exit: 0
-says: checks not run: `initial-state`
+says: caveat: the check `initial-state` was not run

@@ -9,4 +9,4 @@ P == x = 5 => <>(x = 42)
 No initial state satisfies the premise of the property.
 run: ConfiguredCondition.tla --search 1
 exit: 0
-says: checks not run: `initial-state`
+says: caveat: the check `initial-state` was not run

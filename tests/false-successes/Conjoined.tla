@@ -12,4 +12,4 @@ THEOREM T == Spec => ((WF_x(Reset) => <>(x = 42)) /\ []Inv)
 The second premise is out of reach of the check for fairness.
 run: Conjoined.tla --search 1
 exit: 0
-says: checks not run: `fairness`
+says: caveat: the check `fairness` was not run

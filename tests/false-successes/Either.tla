@@ -13,6 +13,6 @@ THEOREM T == N > 0 /\ (SpecA \/ SpecB) => [](x = N)
 The proof uses a premise that has no normal form, and that the vacuity checks therefore do not see.
 run: Either.tla --search 1
 exit: 0
-says: checks not run:
+says: caveat: the check `initial-state` was not run
 says: `initial-state`
 says: `dead-actions`

@@ -10,4 +10,4 @@ THEOREM T == Spec => (~WF_x(Reset) \/ <>(x = 42))
 No behavior satisfies the fairness condition inside the conclusion.
 run: HiddenFairness.tla --search 1
 exit: 0
-says: checks not run: `fairness`
+says: caveat: the check `fairness` was not run

@@ -9,4 +9,4 @@ THEOREM T == Spec => (WF_x(x' = 7) ~> (x = 42))
 No behavior satisfies the fairness condition on the left of `~>`.
 run: LeadingFairness.tla --search 1
 exit: 0
-says: checks not run: `fairness`
+says: caveat: the check `fairness` was not run

@@ -11,4 +11,4 @@ THEOREM Spec => <>(x = 7)
 No behavior satisfies the specification.
 run: NoActions.tla --search 1
 exit: 0
-says: checks not run: `fairness`
+says: caveat: the check `fairness` was not run

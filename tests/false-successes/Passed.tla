@@ -12,6 +12,6 @@ THEOREM T == Satisfies(Spec, [](x = 42))
 The specification is the argument of an operator, and its initial predicate is contradictory.
 run: Passed.tla --search 1
 exit: 0
-says: checks not run:
+says: caveat: the check `initial-state` was not run
 says: `initial-state`
 says: `dead-actions`

@@ -8,4 +8,4 @@ THEOREM Hollow == Spec => \A n \in {1} : (x = 5 => <>(x = -1))
 The condition does not mention the bound variable, so it is a premise, and it contradicts the initial predicate.
 run: QuantifiedCondition.tla --search 1
 exit: 0
-says: checks not run: `initial-state`
+says: caveat: the check `initial-state` was not run

@@ -9,4 +9,4 @@ THEOREM T == Spec => (x = 5 => <>(x = 42))
 No initial state satisfies the second premise.
 run: SecondCondition.tla --search 1
 exit: 0
-says: checks not run: `initial-state`
+says: caveat: the check `initial-state` was not run

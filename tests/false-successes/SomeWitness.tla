@@ -12,4 +12,4 @@ THEOREM T == Spec /\ (\E i \in {0,1} : x = i /\ [](x # i)) => [](x = 42)
 The second premise is contradictory, but its normal form is not.
 run: SomeWitness.tla --search 1
 exit: 0
-says: checks not run: 
+says: caveat: the check `initial-state` was not run

@@ -11,4 +11,4 @@ Inv == x = 0 /\ y = 0
 No step satisfies both actions.
 run: TwoActions.tla --search 1
 exit: 0
-says: checks not run: `dead-actions`
+says: caveat: the check `dead-actions` was not run

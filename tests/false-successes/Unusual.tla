@@ -10,4 +10,6 @@ THEOREM Negative == Spec => [](n < 0)
 No check knows this form of a specification, and the report must say so.
 run: Unusual.tla --search 1
 exit: 0
-says: checks not run: `initial-state`, `fairness`, `dead-actions`
+says: caveat: the check `initial-state` was not run
+says: caveat: the check `fairness` was not run
+says: caveat: the check `dead-actions` was not run

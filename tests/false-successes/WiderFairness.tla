@@ -11,4 +11,4 @@ Live == <>(n = 2)
 The specification has a fair behavior only with the override that the proof does without.
 run: WiderFairness.tla --search 1
 exit: 0
-says: checks not run: `fairness`
+says: caveat: the check `fairness` was not run

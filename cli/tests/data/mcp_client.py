@@ -88,7 +88,7 @@ async def main() -> None:
         assert client.protocol_version == "2026-07-28"
         assert "# Finding missing conjuncts" in (client.instructions or "")
         tools = (await client.list_tools()).tools
-        assert [tool.name for tool in tools] == ["check", "model-check", "prove", "try", "explain"]
+        assert [tool.name for tool in tools] == ["check", "model-check", "prove", "try", "eval", "explain"]
 
         await find_invariant(client)
         await make_mistakes(client)
