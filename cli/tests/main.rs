@@ -1,6 +1,7 @@
 //! The tests of the `paxprove` executable. They are one program, which is linked once and keeps all cores busy.
 
 mod answers;
+mod apalache;
 mod assumptions;
 mod baseline;
 mod cache;
@@ -8,10 +9,12 @@ mod cache_faults;
 mod ci;
 mod commands;
 mod composition;
+mod conclusion;
 mod conform;
 mod conjuncts;
 mod default_kernel;
 mod emit;
+mod evaluation;
 mod extract;
 mod facts;
 mod false_proofs;
@@ -26,6 +29,7 @@ mod inferred_equations;
 mod inferred_model;
 mod java_tools;
 mod kernel;
+mod libraries;
 mod lsp;
 mod mcp;
 mod model_check;
@@ -45,6 +49,7 @@ mod skeleton;
 mod slips;
 mod steps;
 mod stop;
+mod tlapm;
 mod tlc;
 mod tlc_models;
 mod translate;
