@@ -673,7 +673,7 @@ fn instance(module: &Module, valuation: &Valuation) -> Instance {
         sizes.push(1);
         sizes
     });
-    Instance { sizes, constants, integers: -1..=4, choices: Choices::default() }
+    Instance { sizes, constants, integers: -1..=4, large_integers: Vec::new(), choices: Choices::default() }
 }
 
 /// `\E x \in set : guard /\ a' = ... /\ s' = ... /\ f' = ...`

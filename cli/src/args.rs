@@ -164,7 +164,7 @@ pub struct Global {
     /// Show every obligation; `-vv` also logs the strategies
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     pub verbose: u8,
-    /// Show only the last line
+    /// Show only the last line, with the assumptions and caveats before it
     #[arg(short, long, global = true, conflicts_with = "verbose")]
     pub quiet: bool,
     /// How to show progress on standard error
@@ -213,7 +213,7 @@ pub struct Input {
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Prove a predicate in every state, or an action in every step; may be repeated
+    /// Prove a predicate in every state, or an action in every step
     #[arg(long = "invariant", alias = "inv", value_name = "NAME", value_delimiter = ',')]
     pub invariants: Vec<String>,
 }

@@ -17,8 +17,8 @@ use lang::read;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::{FileId, Span};
 
-pub use self::command_line::Behavior;
 pub(crate) use self::command_line::with_invariants;
+pub use self::command_line::{Behavior, NO_FILE};
 use crate::files::{self, InputKind};
 use crate::load::{LoadedModule, has_theorem};
 use crate::wording::listed;

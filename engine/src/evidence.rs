@@ -2,6 +2,7 @@
 
 pub mod cross_check;
 pub(crate) mod large_instances;
+pub(crate) mod large_integers;
 mod reachability;
 pub mod search;
 

@@ -9,6 +9,7 @@
 //! causes no follow-up errors. Legal TLA+ that the prover does not support becomes [`ExprKind::Unsupported`],
 //! which is reported only if a fact (an assumption or theorem) depends on it.
 
+mod bound;
 mod case_of_actions;
 mod desugar;
 mod draws;
@@ -41,9 +42,10 @@ use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
+use self::bound::Bound;
 use self::errors::ResolveError;
 use self::instance::OuterActions;
-pub use self::modules::is_built_in_name;
+pub use self::modules::{is_built_in_name, trusted_files};
 pub use self::names::UnparsedNames;
 use self::overrides::Overrides;
 use self::prime::unsupported;
@@ -350,7 +352,7 @@ impl<'a> Resolver<'a> {
     fn resolve_with_facts(&mut self, module: &'a ast::Module) {
         if let Some(done) = self.owned.get(module.name.text.as_str()).copied() {
             let Some(scope) = self.finished.get(&done) else { return };
-            let mut scope = scope.with_bound(Vec::new());
+            let mut scope = scope.with_bound(Bound::default());
             scope.role = ResolutionRole::Direct { facts: true };
             let outer = std::mem::replace(&mut self.scope, scope);
             for unit in &module.units {

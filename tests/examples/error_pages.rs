@@ -38,6 +38,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "stopped",
     "trace-mismatch",
     "trace-undecided",
+    "unused-proofs",
     "trace-violation",
     "unreadable-file",
     "vacuity-unchecked",

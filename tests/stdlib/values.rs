@@ -406,8 +406,13 @@ fn definitions_have_the_expected_values() {
             sizes.push(1);
             sizes
         });
-        let instance =
-            Instance { sizes, constants: IdVec::new(), integers: -1..=10, choices: Choices::default() };
+        let instance = Instance {
+            sizes,
+            constants: IdVec::new(),
+            integers: -1..=10,
+            large_integers: Vec::new(),
+            choices: Choices::default(),
+        };
         let evaluator = Evaluator::new(typed, &instance, Bounds::Strict);
         for (position, (expression, value)) in table.iter().enumerate() {
             let operator_name = format!("E{position}");

@@ -28,7 +28,7 @@ const MAIN_OPTIONS: [&str; 9] =
     ["config", "invariant", "include", "jobs", "search", "time-limit", "format", "verbose", "quiet"];
 
 /// The layout of `-h` and `--help`.
-const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before-help}{after-help}";
+const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}{after-help}";
 
 impl Cli {
     /// Parses the process's arguments. Prints a message and exits if they are invalid or ask for help.
@@ -49,10 +49,11 @@ impl Cli {
 fn command() -> Command {
     let command = ignored::hide(Cli::command());
     let lists = format!("{}\n{}", render_command_groups(&command), render_main_options(&command));
+    let end = command.get_after_help().map(ToString::to_string).unwrap_or_default();
     command
         .override_usage("paxprove [OPTIONS] <FILE>...\n       paxprove <COMMAND>")
         .help_template(TEMPLATE)
-        .before_help(StyledStr::from(lists.trim_end().to_owned()))
+        .after_help(StyledStr::from(format!("{lists}\n{end}")))
 }
 
 /// Describes the commands of the first group, and gives each other group one line.

@@ -7,10 +7,10 @@ use anyhow::{Context as _, Result, anyhow};
 use checker::{Behavior, Evaluator, Limit, Named, Program, Stuck, Task, Value};
 use engine::exit::ExitStatus;
 use engine::files::{self, InputKind};
-use engine::load::{LoadedModule, load_configured, use_built_in_operators};
+use engine::load::{LoadedModule, import_core_modules, load_configured, use_built_in_operators};
 use engine::model_check::{Prepared, prepare_with};
 use lang::diag::{Code, Diagnostic, Severity};
-use lang::resolved::{Expr, ExprKind, Level};
+use lang::resolved::{Expr, ExprKind, Level, Module};
 use report::text::{Style, render_diagnostics};
 use serde_json::json;
 
@@ -77,6 +77,7 @@ fn compile(loaded: &mut LoadedModule, args: &Eval) -> Result<Result<Compiled, Ve
     for (name, text) in &args.constant {
         config.bind(constant_binding(loaded, name, text)?);
     }
+    import_core_modules(&mut loaded.sources, &mut loaded.root, &mut loaded.library);
     let built_in_files = use_built_in_operators(loaded);
     let (Prepared { mut module, mut settings }, resolved) =
         match prepare_with(&mut loaded.sources, &loaded.root, &loaded.library, &config, &args.expressions) {
@@ -91,7 +92,7 @@ fn compile(loaded: &mut LoadedModule, args: &Eval) -> Result<Result<Compiled, Ve
     for expression in resolved {
         match expression {
             Ok(expression) => {
-                errors.extend(level_error(&expression, args.trace.is_some()));
+                errors.extend(level_error(written(&module, &expression), args.trace.is_some()));
                 expressions.push(expression);
             }
             Err(error) => errors.push(error),
@@ -116,6 +117,11 @@ fn compile(loaded: &mut LoadedModule, args: &Eval) -> Result<Result<Compiled, Ve
     let named: Vec<Named> =
         expressions.iter().map(|formula| Named { name: String::new(), formula: formula.clone() }).collect();
     Ok(Ok(Compiled { program: Program::new(&module, &behavior, &[], &named, &settings), expressions }))
+}
+
+/// The user's text of an expression, which is the body of a generated definition.
+fn written<'m>(module: &'m Module, expression: &'m Expr) -> &'m Expr {
+    if let ExprKind::Apply(id, ..) = expression.kind { &module.defs[id].body } else { expression }
 }
 
 /// The error for an expression that needs more states than there are.

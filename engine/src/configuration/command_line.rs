@@ -13,7 +13,7 @@ use super::{Configuration, start_of};
 use crate::load::{LoadedModule, has_theorem};
 
 /// The name in reports of a configuration that has no file.
-const NO_FILE: &str = "the command line";
+pub const NO_FILE: &str = "the command line";
 
 /// The names of the definitions that describe the behaviors, where they are not those of the configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

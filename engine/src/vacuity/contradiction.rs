@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, Symbol};
-use vcgen::decompose::{Decomposition, branch_source_hypotheses};
+use vcgen::decompose::{Decomposition, FOUND, branch_source_hypotheses};
 use vcgen::expr::{equal, not};
 use vcgen::obligation::{
     ClosingMethod, Hypothesis, Obligation, ObligationIdx, Source, VacuityCheck, VacuitySubject,
@@ -336,7 +336,13 @@ fn describe_premise(
             Some(ContradictionPremise { role: PremiseKind::Fact, name: Some(name), span })
         }
         Some(Source::Obligation(_) | Source::Inherited(_)) => {
-            Some(ContradictionPremise { role: PremiseKind::Fact, name: Some(label.to_owned()), span })
+            // The user knows no name for an inferred conjunct.
+            let name = if label.starts_with(&format!("{FOUND}.")) {
+                vcgen::print::source_formula(&decomposition.program, &hypothesis.formula)
+            } else {
+                label.to_owned()
+            };
+            Some(ContradictionPremise { role: PremiseKind::Fact, name: Some(name), span })
         }
         None => Some(match conjuncts.find(|conjunct| conjunct.name == label) {
             Some(conjunct) if !hypothesis.is_guard() => {

@@ -87,7 +87,13 @@ pub fn find_false_instantiation(module: &Module, fact_idx: usize) -> Option<Rend
 
 /// A finite instance with arbitrary values for the constants, which the fact does not mention.
 fn arbitrary_instance(module: &Module, choices: Choices) -> Instance {
-    let mut instance = Instance { sizes: IdVec::new(), constants: IdVec::new(), integers: INTEGERS, choices };
+    let mut instance = Instance {
+        sizes: IdVec::new(),
+        constants: IdVec::new(),
+        integers: INTEGERS,
+        large_integers: Vec::new(),
+        choices,
+    };
     for _ in module.sorts.uninterpreted.ids() {
         instance.sizes.push(1);
     }

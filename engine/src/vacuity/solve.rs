@@ -3,10 +3,11 @@
 
 use std::collections::BTreeSet;
 
+use lang::ids::Id as _;
 use lang::typed::Expr;
 use solver::discharge::{Job, NotProved, Outcome};
 use vcgen::decompose::{Decomposition, add_definitions};
-use vcgen::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
+use vcgen::obligation::{Effort, Hypothesis, NodeId, Obligation, ObligationKind};
 use vcgen::program::Program;
 use vcgen::rewrite::rewrite_closed;
 
@@ -91,24 +92,43 @@ pub(crate) fn is_provable_cached(program: &Program, obligation: &Obligation, sol
 
 /// Whether an obligation is valid; `None` if the solver has neither a proof nor a model.
 fn validity(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<bool> {
-    let mut jobs = [Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit))];
-    let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
-    let result = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).pop()?;
-
-    match result.discharged?.outcome {
+    match cached_outcome(program, obligation, solving)? {
         Outcome::Proved { .. } => Some(true),
         Outcome::NotProved(NotProved::Satisfiable(_)) => Some(false),
         Outcome::NotProved(NotProved::Unknown(_) | NotProved::Failed(_)) => None,
     }
 }
 
+fn cached_outcome(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<Outcome> {
+    let mut jobs = [Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit))];
+    let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
+    let result = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).pop()?;
+    Some(result.discharged?.outcome)
+}
+
 /// Whether a formula follows from some others; `None` if a small budget does not tell. No proof depends on the answer.
 pub(crate) fn implies(
-    Decomposition { program, tree, .. }: &Decomposition,
+    decomposition: &Decomposition,
     premises: &[Expr],
     goal: &Expr,
     solving: &Solving<'_>,
 ) -> Option<bool> {
+    validity(&decomposition.program, &implication(&decomposition.program, premises, goal), solving)
+}
+
+/// The solver's answer to whether a formula follows from some others, with a model if it does not. The cache keeps no
+/// models, so it is not asked.
+pub(crate) fn answer_with_model(
+    program: &Program,
+    premises: &[Expr],
+    goal: &Expr,
+    solving: &Solving<'_>,
+) -> Option<Outcome> {
+    outcome(program, &implication(program, premises, goal), solving)
+}
+
+/// The obligation, with a small budget, that a formula follows from some others.
+fn implication(program: &Program, premises: &[Expr], goal: &Expr) -> Obligation {
     let assume = |(position, formula)| {
         Hypothesis::local(format!("premise.{position}"), rewrite_closed(program, formula))
     };
@@ -116,9 +136,10 @@ pub(crate) fn implies(
     let mut hypotheses: Vec<Hypothesis> = premises.iter().chain([&negated]).enumerate().map(assume).collect();
     add_definitions(program, &mut hypotheses, goal.span);
 
-    let obligation = Obligation {
+    Obligation {
         id: "implied".to_owned(),
-        node: tree.nodes.ids().next()?,
+        // It belongs to no proof tree.
+        node: NodeId::from_index(0),
         kind: ObligationKind::Implication,
         hypotheses: hypotheses.into_iter().map(|it| Hypothesis { tier: 0, ..it }).collect(),
         goal: vcgen::expr::bool(false, goal.span),
@@ -130,16 +151,18 @@ pub(crate) fn implies(
         original: None,
         conjecture: None,
         undefined: None,
-    };
-    validity(program, &obligation, solving)
+    }
+}
+
+fn outcome(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<Outcome> {
+    let job = Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit));
+    let results = Solving { n_workers: 1, on_event: &unwatched, ..*solving }.discharge(&[job]);
+    Some(results.into_iter().flatten().next()?.outcome)
 }
 
 /// The labels of an unsat core, if the solver proves the obligation.
 fn solve_for_core(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<Vec<String>> {
-    let vc = verification_condition(program, obligation, solving.rlimit);
-    let job = Job::new(&obligation.id, vc);
-    let results = Solving { n_workers: 1, on_event: &unwatched, ..*solving }.discharge(&[job]);
-    match results.into_iter().flatten().next()?.outcome {
+    match outcome(program, obligation, solving)? {
         Outcome::Proved { core } => Some(core),
         Outcome::NotProved(_) => None,
     }

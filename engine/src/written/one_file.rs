@@ -1,23 +1,23 @@
 //! Checks the proofs that are written in one file, as `tlapm` does, and collects what they take for granted.
 //!
 //! Invariant: an obligation holds only from what it cites, the assumptions, the library, and claims that this run has
-//! checked. Whatever else the obligations rest on is listed as assumed.
+//! checked. The theorems of other files that it cites are listed as assumed. A theorem of an instance may be used only
+//! if the assumptions of that instance are proved.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use anyhow::Result;
 use budget::Budget;
-use lang::ast::UnitKind;
+use lang::ast::{self, UnitKind};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolved::Module;
-use lang::resolved::proofs::{ClaimId, Leaf, LeafId, LeafKind, Place, WrittenProofs};
-use lang::source::Span;
+use lang::resolved::proofs::{ClaimId, Leaf, LeafId, LeafKind, Place};
+use lang::source::{FileId, Span};
 
-use super::{CheckedLeaf, ClaimResults, LeafAnswer, check_leaves, messages, own_modules, resolve_steps};
+use super::{CheckedLeaf, ClaimResults, LeafAnswer, check_leaves, messages, resolve_steps};
 use crate::attempt::Solving;
 use crate::driver::Front;
-use crate::load::is_standard_file;
 
 /// The proofs of a file before they are checked.
 #[derive(Debug)]
@@ -26,6 +26,8 @@ pub struct FileProofs<'f> {
     module: Module,
     /// The leaves with a proof in the selected lines.
     selected: Vec<LeafId>,
+    /// The files of the library whose theorems need no check.
+    trusted: BTreeSet<FileId>,
 }
 
 /// A theorem with steps that have no proof.
@@ -44,7 +46,7 @@ pub struct IncompleteTheorem {
 pub struct FileResults {
     /// One for each of [`FileProofs::obligations`].
     pub obligations: Vec<ObligationResult>,
-    /// The theorems of other files and the assumptions of instances that are used without a proof.
+    /// The theorems of other files that are used without a proof.
     pub assumed: Vec<Assumed>,
     /// The error that the assumptions are contradictory.
     pub contradiction: Option<Diagnostic>,
@@ -66,8 +68,6 @@ pub struct Assumed {
     pub name: String,
     /// Its name in its own module, or else its statement.
     pub span: Span,
-    /// Whether it is an assumption of an instantiated module, and not a theorem.
-    pub is_assumption: bool,
 }
 
 impl<'f> FileProofs<'f> {
@@ -102,7 +102,7 @@ impl<'f> FileProofs<'f> {
         };
         let selected =
             module.proofs.leaves.ids().filter(|id| is_selected(&module.proofs.leaves[*id])).collect();
-        Ok(Self { front, module, selected })
+        Ok(Self { front, module, selected, trusted: lang::resolve::trusted_files(&front.library) })
     }
 
     /// The proof of each selected leaf.
@@ -134,35 +134,32 @@ impl<'f> FileProofs<'f> {
     /// Checks the selected leaves.
     pub fn check(self, solving: &Solving<'_>) -> Result<FileResults> {
         let premises = self.premises_of_instances();
-        let Self { front, module, selected } = self;
+        let Self { front, module, selected, trusted } = self;
         let leaves = [&selected[..], &premises].concat();
         let (results, contradiction) =
             check_leaves(front, module, &leaves, false, Budget::UNLIMITED, solving)?;
         let proofs = &results.module.proofs;
 
-        let mut assumed = BTreeMap::new();
+        let mut grounds = Grounds { front, results: &results, trusted: &trusted, open_premises: Vec::new() };
+        for id in premises {
+            if !grounds.answer(id).answer.holds() {
+                grounds.open_premises.push(proofs.leaves[id].theorem);
+            }
+        }
+
+        let mut assumed = BTreeSet::new();
         let mut obligations = Vec::new();
         for id in selected {
-            let leaf = results.answer_from_citations(front, id);
+            let leaf = grounds.answer(id);
             if leaf.answer.holds() {
-                let is_assumed = |claim: &ClaimId| {
-                    is_foreign_theorem(front, proofs, *claim) && !results.has_checked(*claim)
-                };
-                assumed.extend(results.used(id).filter(is_assumed).map(|claim| (claim, false)));
+                assumed.extend(results.used(id).filter(|claim| grounds.is_assumed(*claim)));
             }
             obligations
                 .push(ObligationResult { holds: leaf.answer.holds(), remark: messages::warning(&leaf) });
         }
-        for id in premises.into_iter().filter(|id| !results.answer_from_citations(front, *id).answer.holds())
-        {
-            assumed.insert(proofs.leaves[id].theorem, true);
-        }
 
-        let describe = |(id, is_assumption): (ClaimId, bool)| Assumed {
-            name: proofs.claims[id].name.clone(),
-            span: proofs.claims[id].span,
-            is_assumption,
-        };
+        let describe =
+            |id: ClaimId| Assumed { name: proofs.claims[id].name.clone(), span: proofs.claims[id].span };
         Ok(FileResults { obligations, assumed: assumed.into_iter().map(describe).collect(), contradiction })
     }
 
@@ -170,30 +167,30 @@ impl<'f> FileProofs<'f> {
     fn premises_of_instances(&self) -> Vec<LeafId> {
         let proofs = &self.module.proofs;
         let is_of_instance = |id: &ClaimId| {
-            proofs.claims[*id].place == Place::Instance && is_foreign_theorem(self.front, proofs, *id)
+            proofs.claims[*id].place == Place::Instance
+                && !self.trusted.contains(&proofs.claims[*id].span.file)
         };
         if !self.selected.iter().any(|id| proofs.leaves[*id].citations.claims.iter().any(is_of_instance)) {
             return Vec::new();
         }
 
-        let units = own_modules(&self.front.ast, &self.front.library).flat_map(|module| &module.units);
-        let assumptions: BTreeSet<Span> = units
-            .filter_map(|unit| {
-                let UnitKind::Assume(assume) = &unit.kind else { return None };
-                Some(assume.name.as_ref().map_or(assume.body.span, |name| name.span))
-            })
-            .collect();
+        let mut assumptions = BTreeSet::new();
+        for module in self.front.library.iter().chain([&self.front.ast]) {
+            add_assumptions(module, &mut assumptions);
+        }
         proofs.leaves.ids().filter(|id| assumptions.contains(&proofs.leaves[*id].span)).collect()
     }
 }
 
-/// Whether a claim needs a proof, and stands in another of the user's files.
-fn is_foreign_theorem(front: &Front, proofs: &WrittenProofs, id: ClaimId) -> bool {
-    let claim = &proofs.claims[id];
-    claim.is_global()
-        && !claim.is_assumption()
-        && claim.span.file != front.ast.span.file
-        && !is_standard_file(&front.library, claim.span.file)
+/// Adds the name, or else the formula, of each assumption of a module and of the modules nested in it.
+fn add_assumptions(module: &ast::Module, spans: &mut BTreeSet<Span>) {
+    for unit in &module.units {
+        if let UnitKind::Assume(assume) = &unit.kind {
+            spans.insert(assume.name.as_ref().map_or(assume.body.span, |name| name.span));
+        } else if let UnitKind::Module(inner) = &unit.kind {
+            add_assumptions(inner, spans);
+        }
+    }
 }
 
 impl ClaimResults {
@@ -206,29 +203,76 @@ impl ClaimResults {
         let leaf = self.module.proofs.claims[claim].leaf();
         leaf.and_then(|id| self.answers.get(&id)).is_some_and(|leaf| leaf.answer.holds())
     }
+}
 
+/// What decides whether a leaf was entitled to the claims that its proof has used.
+struct Grounds<'a> {
+    front: &'a Front,
+    results: &'a ClaimResults,
+    trusted: &'a BTreeSet<FileId>,
+    /// The assumptions of instances that are not proved.
+    open_premises: Vec<ClaimId>,
+}
+
+impl Grounds<'_> {
     /// The answer for a leaf. The search may use more than a leaf cites, but the author has vouched only for that.
-    fn answer_from_citations(&self, front: &Front, id: LeafId) -> CheckedLeaf {
-        let proofs = &self.module.proofs;
-        let leaf = &proofs.leaves[id];
-        let is_unfounded = |used: &ClaimId| {
-            let claim = &proofs.claims[*used];
-            let is_granted =
-                leaf.citations.claims.contains(used) || leaf.required.contains(used) || claim.is_assumption();
-            !(is_granted || is_standard_file(&front.library, claim.span.file) || self.has_checked(*used))
-        };
-
-        let mut checked = self.answers[&id].clone();
-        if let Some(claim) = self.used(id).find(is_unfounded).map(|claim| &proofs.claims[claim]) {
-            let line = front.sources.line_col(claim.span).0;
-            let name = if claim.name.is_empty() {
-                format!("the statement at line {line}")
-            } else {
-                format!("`{}`", claim.name)
-            };
-            let reason = format!("it follows from {name}, which it does not cite, and which was not checked");
+    fn answer(&self, id: LeafId) -> CheckedLeaf {
+        let leaf = &self.results.module.proofs.leaves[id];
+        let mut checked = self.results.answers[&id].clone();
+        if let Some(reason) = self.results.used(id).find_map(|claim| self.objection(leaf, claim)) {
             checked.answer = LeafAnswer::Undecided(Some(reason));
         }
         checked
+    }
+
+    /// Why a leaf may not use a claim.
+    fn objection(&self, leaf: &Leaf, id: ClaimId) -> Option<String> {
+        let claim = &self.results.module.proofs.claims[id];
+        if self.trusted.contains(&claim.span.file) {
+            return None;
+        }
+        if let Some(premise) = self.open_premise_of(id) {
+            return Some(format!(
+                "it rests on {}, which the instance is not proved to satisfy",
+                self.name(premise)
+            ));
+        }
+
+        let is_granted =
+            leaf.citations.claims.contains(&id) || leaf.required.contains(&id) || claim.is_assumption();
+        (!is_granted && !self.results.has_checked(id)).then(|| {
+            format!("it follows from {}, which it does not cite, and which was not checked", self.name(id))
+        })
+    }
+
+    /// An unproved assumption of the instance that a claim belongs to. The claims of an instance are consecutive, so
+    /// one of the module ends the search. Two instances in a row count as one, which can only reject more.
+    fn open_premise_of(&self, id: ClaimId) -> Option<ClaimId> {
+        let claims = &self.results.module.proofs.claims;
+        if claims[id].place != Place::Instance {
+            return None;
+        }
+        let is_of_module = |it: &ClaimId| *it < id && claims[*it].place == Place::Module;
+        let start = claims.ids().filter(is_of_module).last();
+        self.open_premises.iter().copied().find(|premise| start < Some(*premise) && *premise <= id)
+    }
+
+    /// Whether a claim needs a proof that this run has not checked, and stands in another file.
+    fn is_assumed(&self, id: ClaimId) -> bool {
+        let claim = &self.results.module.proofs.claims[id];
+        claim.is_global()
+            && !claim.is_assumption()
+            && claim.span.file != self.front.ast.span.file
+            && !self.trusted.contains(&claim.span.file)
+            && !self.results.has_checked(id)
+    }
+
+    fn name(&self, id: ClaimId) -> String {
+        let claim = &self.results.module.proofs.claims[id];
+        if claim.name.is_empty() {
+            format!("the statement at line {}", self.front.sources.line_col(claim.span).0)
+        } else {
+            format!("`{}`", claim.name)
+        }
     }
 }

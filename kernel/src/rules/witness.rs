@@ -126,7 +126,11 @@ fn instantiate(
     let mut remaining = Vec::new();
     for variable in branch.variables {
         if let Some(text) = witness.values.get(name_of(&variable)) {
-            values.insert(variable, translate(text)?);
+            let value = translate(text)?;
+            if value.level == Level::Temporal {
+                return Err("a witness must not be temporal".into());
+            }
+            values.insert(variable, value);
         } else {
             remaining.push(variable);
         }

@@ -1,7 +1,7 @@
 //! Assembles the flat sequence of steps of a structured proof into a tree, according to their level numbers.
 //!
-//! Invariant: each step in the source occurs once in the tree, or has been reported. No proof is nested
-//! deeper than [`MAX_LEVELS`].
+//! Invariant: each step in the source occurs once in the tree, or an error has been reported. No proof is
+//! nested deeper than [`MAX_LEVELS`].
 
 use super::errors::{Nested, ParseError};
 use crate::ast::{Proof, ProofKind, ProofStep, ProofStepKind};
@@ -51,8 +51,14 @@ pub(super) fn assemble(head: Proof, steps: Vec<ProofStep>, errors: &mut Vec<Pars
         errors.push(ParseError::MisplacedStep { why: HAS_PROOF, at: first.name.span });
     }
     let mut open: Vec<OpenLevel> = Vec::new();
+    let n_earlier_errors = errors.len();
     for step in steps {
-        insert_step(&mut open, step, errors);
+        if let Err(at) = insert_step(&mut open, step, errors) {
+            // The levels of the remaining steps cannot be told, so errors about them would mislead.
+            errors.truncate(n_earlier_errors);
+            errors.push(ParseError::NestingTooDeep { what: Nested::Proof, at, limit: MAX_LEVELS });
+            return head;
+        }
     }
     while open.len() > 1 {
         close(&mut open, errors);
@@ -68,8 +74,8 @@ const NEEDS_NONE: &str = "the preceding step takes no proof";
 const AFTER_QED: &str = "the proof at this level already ended with `QED`";
 const NO_LEVEL: &str = "no enclosing step has this level";
 
-/// Inserts a step at the position that its level determines.
-fn insert_step(open: &mut Vec<OpenLevel>, step: ProofStep, errors: &mut Vec<ParseError>) {
+/// Inserts a step at the position that its level determines. The error is its name, if that is too deep.
+fn insert_step(open: &mut Vec<OpenLevel>, step: ProofStep, errors: &mut Vec<ParseError>) -> Result<(), Span> {
     let announced =
         open.last().and_then(|innermost| innermost.steps.last()).is_none_or(|last| awaits_steps(&last.proof));
     let wanted = level(&step.name.text);
@@ -94,7 +100,7 @@ fn insert_step(open: &mut Vec<OpenLevel>, step: ProofStep, errors: &mut Vec<Pars
             Level::Same | Level::Deeper => 0,
         };
         open.push(OpenLevel::new(level, step));
-        return;
+        return Ok(());
     };
     let inner = match wanted {
         Level::Number(number) if number > innermost.level => Some(number),
@@ -117,20 +123,13 @@ fn insert_step(open: &mut Vec<OpenLevel>, step: ProofStep, errors: &mut Vec<Pars
     }
     let Some(level) = inner else {
         innermost.steps.push(step);
-        return;
+        return Ok(());
     };
-    if depth < MAX_LEVELS as usize {
-        open.push(OpenLevel::new(level, step));
-        return;
+    if depth >= MAX_LEVELS as usize {
+        return Err(step.name.span);
     }
-    if !errors.iter().any(|error| matches!(error, ParseError::NestingTooDeep { .. })) {
-        errors.push(ParseError::NestingTooDeep {
-            what: Nested::Proof,
-            at: step.name.span,
-            limit: MAX_LEVELS,
-        });
-    }
-    innermost.steps.push(step);
+    open.push(OpenLevel::new(level, step));
+    Ok(())
 }
 
 /// Closes the innermost level, which becomes the proof of the step before it.

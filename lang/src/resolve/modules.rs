@@ -14,6 +14,7 @@ use indexmap::IndexMap;
 use super::errors::ResolveError;
 use super::scope::Meaning;
 use crate::ast;
+use crate::source::FileId;
 use crate::typed::{Arithmetic, BuiltinSet, Comparison};
 
 /// An operator that is built in once its module is extended.
@@ -195,6 +196,12 @@ pub(crate) fn is_trusted(module: &ast::Module, library: &IndexMap<&str, &ast::Mo
         }
     }
     true
+}
+
+/// The files of the standard modules whose theorems hold as the tests have proved them.
+pub fn trusted_files(library: &[ast::Module]) -> BTreeSet<FileId> {
+    let by_name = library.iter().map(|module| (module.name.text.as_str(), module)).collect();
+    library.iter().filter(|module| is_trusted(module, &by_name)).map(|module| module.span.file).collect()
 }
 
 /// Whether a proof may use the definitions of a module without citing them, as in TLAPS.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use indexmap::IndexMap;
 
+use super::bound::Bound;
 use super::modules::Primitive;
 use crate::ast;
 use crate::near::near;
@@ -179,9 +180,6 @@ pub(crate) enum ResolutionRole {
     Instance(Rc<IndexMap<String, Meaning>>),
 }
 
-/// Names bound inside a module, with their meanings.
-pub(crate) type Bound = Vec<(String, Entry)>;
-
 /// The names visible at a point in a module.
 #[derive(Clone, Debug)]
 pub(crate) struct Scope<'a> {
@@ -224,13 +222,13 @@ impl<'a> Scope<'a> {
             module: Rc::default(),
             replaced: Rc::default(),
             inner: Rc::default(),
-            bound: Vec::new(),
+            bound: Bound::default(),
         }
     }
 
     /// Adds the names that precede a nested module in its enclosing scope `outer`, and the nested modules of that.
     pub(crate) fn surround(&mut self, outer: &Self, nested: &NestedModule<'_>) {
-        let outer = outer.with_bound(Vec::new()).at(nested.place);
+        let outer = outer.with_bound(Bound::default()).at(nested.place);
         let visible = nested.visible;
         self.module =
             Rc::new(outer.module.iter().take(visible).map(|(n, e)| (n.clone(), e.clone())).collect());
@@ -284,7 +282,7 @@ impl<'a> Scope<'a> {
 
     /// The meaning of `name`.
     pub(crate) fn get(&self, name: &str) -> Option<&Entry> {
-        let bound = self.bound.iter().rev().find(|(bound, _)| bound == name).map(|(_, entry)| entry);
+        let bound = self.bound.iter().find(|(bound, _)| *bound == name).map(|(_, entry)| entry);
         bound.or_else(|| self.module.get(name))
     }
 
@@ -353,7 +351,7 @@ impl<'a> Scope<'a> {
     pub(crate) fn bind(&mut self, name: &str, meaning: Meaning, span: Span) -> Result<(), Option<Span>> {
         let before = self.get(name).filter(|entry| !entry.standard).map(|entry| entry.span);
         let entry = Entry { meaning, span: Some(span), local: true, standard: false };
-        self.bound.push((name.to_owned(), entry));
+        self.bound.push(name.to_owned(), entry);
         match before {
             Some(before) => Err(before),
             None => Ok(()),
@@ -362,27 +360,33 @@ impl<'a> Scope<'a> {
 
     /// Replaces the placeholder of a forward-declared name by its definition.
     pub(crate) fn redeclare(&mut self, name: &str, meaning: Meaning, span: Span) {
-        let bound = self.bound.iter_mut().rev().find(|(bound, _)| bound == name).map(|(_, entry)| entry);
-        if let Some(entry) = bound.or_else(|| Rc::make_mut(&mut self.module).get_mut(name)) {
+        let replace = |entry: &mut Entry| {
             entry.meaning = meaning;
             entry.span = Some(span);
+        };
+        let depth = self.bound.iter().position(|(bound, _)| bound == name);
+        if let Some(depth) = depth {
+            self.bound.change(depth + 1, |bindings| replace(&mut bindings[depth].1));
+        } else if let Some(entry) = Rc::make_mut(&mut self.module).get_mut(name) {
+            replace(entry);
         }
     }
 
     /// Binds a name until [`Scope::leave`], shadowing any other meaning without an error.
     pub(crate) fn shadow(&mut self, name: &str, meaning: Meaning) {
-        self.bound.push((name.to_owned(), Entry { meaning, span: None, local: true, standard: false }));
+        self.bound.push(name.to_owned(), Entry { meaning, span: None, local: true, standard: false });
     }
 
     /// Applies `change` to every module-level and bound entry.
     pub(crate) fn each_entry(&mut self, mut change: impl FnMut(&mut Entry)) {
         Rc::make_mut(&mut self.module).values_mut().for_each(&mut change);
-        self.bound.iter_mut().for_each(|(_, entry)| change(entry));
+        self.bound
+            .change(self.bound.height(), |all| all.iter_mut().rev().for_each(|(_, entry)| change(entry)));
     }
 
     /// Returns the height of the stack of bound names, for [`Scope::leave`].
     pub(crate) fn enter(&self) -> usize {
-        self.bound.len()
+        self.bound.height()
     }
 
     /// Removes the bindings made since `mark`.
@@ -402,8 +406,8 @@ impl<'a> Scope<'a> {
 
     /// The visible name most like `name`, if one is close.
     pub(crate) fn closest_name(&self, name: &str, accept: impl Fn(&Meaning) -> bool) -> Option<String> {
-        let bound = self.bound.iter().map(|(name, entry)| (name, entry));
-        let accepted = bound.chain(self.module.iter()).filter(|(_, entry)| accept(&entry.meaning));
+        let accepted =
+            self.bound.iter().chain(self.module.iter()).filter(|(_, entry)| accept(&entry.meaning));
         near(name, accepted.map(|(candidate, _)| candidate)).cloned()
     }
 }

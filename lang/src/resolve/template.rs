@@ -11,11 +11,12 @@ use std::rc::Rc;
 use indexmap::{IndexMap, IndexSet};
 
 use super::Resolver;
+use super::bound::Bound;
 use super::enabled::inexpressible_enabled;
 use super::errors::ResolveError;
 use super::expr::language_operator;
 use super::prime::{error, meaning_of, unsupported};
-use super::scope::{Bound, Meaning, Place, Scope, Values};
+use super::scope::{Meaning, Place, Scope, Values};
 use crate::ast;
 use crate::ids::Id;
 use crate::resolved::{DefId, Expr, ExprKind, Level, LocalId};

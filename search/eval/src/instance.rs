@@ -32,8 +32,21 @@ pub struct Instance {
     /// The integers tried where an expression ranges over `Nat` or `Int`. This limits the search; it does not
     /// change the meaning of the expression.
     pub integers: RangeInclusive<i64>,
+    /// Further integers to try, ascending. If there are any, only they and `integers` are tried in a set of integers
+    /// that is too large to search.
+    pub large_integers: Vec<i64>,
     /// The interpretation of `CHOOSE`.
     pub choices: Choices,
+}
+
+/// The size of the largest set of integers that is searched in full although there are large integers to try.
+pub(crate) const MAX_SEARCHED_INTEGERS: usize = 256;
+
+impl Instance {
+    /// The integers to try in a set that is too large to search.
+    pub(crate) fn integers_to_try(&self) -> impl Iterator<Item = i64> + '_ {
+        self.large_integers.iter().copied().chain(self.integers.clone())
+    }
 }
 
 /// The interpretation of a constant.

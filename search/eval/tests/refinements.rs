@@ -64,7 +64,13 @@ impl RefinementFixture {
         let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
         assert_eq!(problems, Vec::new());
         let (sizes, constants) = (IdVec::new(), IdVec::new());
-        let instance = Instance { sizes, constants, integers: -1..=9, choices: Choices::default() };
+        let instance = Instance {
+            sizes,
+            constants,
+            integers: -1..=9,
+            large_integers: Vec::new(),
+            choices: Choices::default(),
+        };
         Self { module: checked.value, instance }
     }
 

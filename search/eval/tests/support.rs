@@ -90,7 +90,7 @@ fn instance(module: &Module, choices: Choices) -> Instance {
             },
         });
     }
-    Instance { sizes, constants, integers: -1..=3, choices }
+    Instance { sizes, constants, integers: -1..=3, large_integers: Vec::new(), choices }
 }
 
 /// Evaluates a constant expression, for setting up states.

@@ -138,7 +138,8 @@ impl Builder<'_> {
         self.decode_choices(model, &mut choices);
         let lowest = self.integers.first().copied().unwrap_or(-1).clamp(-16, -1);
         let highest = self.integers.last().copied().unwrap_or(0).clamp(self.size.highest, 16) + 1;
-        let mut instance = Instance { sizes, constants, integers: lowest..=highest, choices };
+        let mut instance =
+            Instance { sizes, constants, integers: lowest..=highest, large_integers: Vec::new(), choices };
         let before = self.now.clone();
         let before = if has_states || has_step { Some(self.decode_state(model, &before)?) } else { None };
         let after =

@@ -4,6 +4,7 @@
 //! violation of a trace that is returned.
 
 mod deep;
+mod large_integers;
 mod undefined;
 
 use std::collections::BTreeMap;

@@ -7,6 +7,8 @@ use lang::resolved::{DefId, Expr, ExprKind, Level, Module};
 
 /// The most theorems that an attempt adds.
 const MAX_THEOREMS: usize = 12;
+/// The number of steps that count as recent.
+const N_RECENT_STEPS: usize = 16;
 
 /// How far an attempt goes beyond the citations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,6 +16,8 @@ pub(crate) enum Reach {
     /// It expands only temporal definitions.
     Temporal,
     Cited,
+    /// It adds all assumptions, and only the last steps. The queries of a long proof would otherwise grow with it.
+    RecentSteps,
     /// It adds the earlier steps and all assumptions.
     Steps,
     /// It expands all definitions, and adds the module's assumptions.
@@ -30,8 +34,13 @@ pub(crate) enum Reach {
 
 pub(crate) fn select(module: &Module, leaf: &Leaf, reach: Reach) -> Citations {
     let (proofs, mut selected) = (&module.proofs, leaf.citations.clone());
-    if reach >= Reach::Steps {
+    if reach >= Reach::RecentSteps {
         selected.claims.extend(earlier(module, leaf).filter(|id| proofs.claims[*id].basis == Basis::Assumed));
+    }
+    if reach == Reach::RecentSteps {
+        let (assumed, steps): (Vec<ClaimId>, Vec<ClaimId>) =
+            proofs.context(leaf.context).partition(|id| proofs.claims[*id].is_assumption());
+        selected.claims.extend(assumed.into_iter().chain(steps.into_iter().take(N_RECENT_STEPS)));
     }
     if reach >= Reach::Steps && reach != Reach::Definitions {
         selected.claims.extend(proofs.context(leaf.context));

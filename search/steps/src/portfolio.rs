@@ -109,7 +109,8 @@ pub(crate) const LATE: &[Stage] = &[
 ];
 
 /// The same two for a leaf without a proof.
-pub(crate) const EARLY_BARE: &[Stage] = &[whole(Reach::Steps, 1, FIRST), split(Reach::Context, BRIEF)];
+pub(crate) const EARLY_BARE: &[Stage] =
+    &[whole(Reach::RecentSteps, 1, FIRST), whole(Reach::Steps, 1, FIRST), split(Reach::Context, BRIEF)];
 pub(crate) const LATE_BARE: &[Stage] = &[
     split(Reach::Theorems, BRIEF),
     split(Reach::Definitions, VARIED),

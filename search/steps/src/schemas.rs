@@ -207,7 +207,10 @@ impl Matcher<'_> {
             let body = substitute(target, &args.zip(params.iter().cloned()).collect());
             let parts = body.subterms();
             let is_closed = !parts.iter().any(|it| found.bound.contains(it)) && target.op != Op::Anything;
-            bodies[*operator] = (is_closed && params.iter().any(|it| parts.contains(it))).then_some(body);
+            // Where all arguments are bound, the body can only be the target, even if that uses none of them.
+            let is_determined = call.args.iter().all(|it| found.bound.contains(it));
+            let uses_params = params.iter().any(|it| parts.contains(it));
+            bodies[*operator] = (is_closed && (uses_params || is_determined)).then_some(body);
         }
         bodies
     }

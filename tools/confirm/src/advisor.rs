@@ -19,6 +19,9 @@ pub(crate) struct Portfolio<'a> {
     pub(crate) witnesses: &'a [(String, Witness)],
     /// See [`crate::outline::Outline::labels`].
     pub(crate) labels: &'a BTreeMap<String, String>,
+    /// The facts that the author states after the theorem, in a module that extends its own. It was proved without
+    /// them, and a costly one would crowd every query, so they are offered only where the prover has used them.
+    pub(crate) later_facts: Option<&'a BTreeSet<String>>,
     /// Whether to propose only the cheapest queries, because the proof step is speculative and may well fail.
     pub(crate) is_brief: bool,
 }
@@ -143,6 +146,12 @@ const N_BRIEF: usize = 8;
 /// The greatest budget of a cheap attempt, in resource units.
 const CHEAP: u32 = 300_000;
 
+impl Portfolio<'_> {
+    fn is_later_fact(&self, hypothesis: &str) -> bool {
+        self.later_facts.is_some_and(|facts| facts.contains(definition(hypothesis.trim_end_matches('\''))))
+    }
+}
+
 impl Advisor for Portfolio<'_> {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
         let mut witnesses: Vec<Option<Witness>> = Vec::new();
@@ -162,7 +171,8 @@ impl Advisor for Portfolio<'_> {
         for (selection, tactic, depth, budget) in ATTEMPTS.into_iter().take(n_attempts) {
             let cited = if selection <= Selection::Typed { &core } else { &near };
             let choices = selected.entry(selection).or_insert_with(|| {
-                let names = using(goal, selection, cited);
+                let mut names = using(goal, selection, cited);
+                names.retain(|name| !self.is_later_fact(name) || cited.cites(name, false));
                 if selection == Selection::Typed { with_choice_lemmas(goal, names) } else { vec![names] }
             });
             for (using, witness) in

@@ -41,6 +41,8 @@ pub struct Outline {
     pub(crate) theorems: Vec<TheoremOutline>,
     /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
     pub(crate) instance_cores: Cores,
+    /// The names of the assumptions and theorems that the module states itself.
+    pub(crate) own_facts: BTreeSet<String>,
     /// The prover's label for each inferred conjunct, by the kernel's name for it: its formula in parentheses.
     pub(crate) labels: BTreeMap<String, String>,
 }
@@ -200,6 +202,7 @@ impl Reader<'_> {
             labels: inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect(),
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
+            own_facts: self.module.facts.iter().filter(|it| it.root).map(|it| it.name.clone()).collect(),
             recursions: program
                 .recursive()
                 .map(|id| (self.module.operators[id].name.clone(), measures(id)))

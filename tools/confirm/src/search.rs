@@ -117,7 +117,13 @@ impl Search<'_, '_> {
         }
 
         let no_cores = Cores::default();
-        let brief = Portfolio { cores: &no_cores, witnesses: &[], labels: &outline.labels, is_brief: true };
+        let brief = Portfolio {
+            cores: &no_cores,
+            witnesses: &[],
+            labels: &outline.labels,
+            later_facts: None,
+            is_brief: true,
+        };
         for (name, measures) in outline.recursions.iter().collect::<IndexSet<_>>() {
             // The defining equation of a sum over a set would only unfold it without end.
             let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
@@ -157,8 +163,14 @@ impl Search<'_, '_> {
             }
             // Without a theorem that the prover used, many goals would exhaust the whole portfolio.
             let is_brief = !theorem.uses.is_disjoint(&unconfirmed);
-            let portfolio =
-                Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief, ..brief };
+            let later_facts = (!theorem.is_root).then_some(&outline.own_facts);
+            let portfolio = Portfolio {
+                cores: &theorem.cores,
+                witnesses: &theorem.witnesses,
+                later_facts,
+                is_brief,
+                ..brief
+            };
             if self.repeat(theorem, portfolio) {
                 continue;
             }
@@ -180,7 +192,13 @@ impl Search<'_, '_> {
         let Outline { theorems, labels, .. } = self.outline;
         let is_open = |it: &&TheoremOutline| source.proved.iter().all(|(name, _)| *name != it.name);
         for theorem in theorems.iter().filter(|it| it.method.starts_with(BY_STEPS)).filter(is_open) {
-            let brief = Portfolio { cores: &theorem.cores, witnesses: &[], labels, is_brief: true };
+            let brief = Portfolio {
+                cores: &theorem.cores,
+                witnesses: &[],
+                labels,
+                later_facts: None,
+                is_brief: true,
+            };
             let _ = self.step(&theorem.name, Rule::Deduction, &[], brief);
         }
     }
@@ -190,7 +208,8 @@ impl Search<'_, '_> {
         let mut inherited = self.checker.inherited();
         inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
         let Outline { instance_cores, labels, .. } = self.outline;
-        let portfolio = Portfolio { cores: instance_cores, witnesses: &[], labels, is_brief: false };
+        let portfolio =
+            Portfolio { cores: instance_cores, witnesses: &[], labels, later_facts: None, is_brief: false };
         for (name, is_theorem) in inherited {
             let rule = if is_theorem { Rule::Instantiation } else { Rule::Deduction };
             if !self.done.contains(&name) && self.step(&name, rule, &[], portfolio).is_ok() {

@@ -10,6 +10,7 @@ use codespan_reporting::files::SimpleFiles;
 use codespan_reporting::term;
 use codespan_reporting::term::termcolor::Buffer;
 use engine::assumptions::added_assumptions;
+use engine::configuration::NO_FILE;
 use engine::driver::{Front, ORIGIN_NOTE, Proof, Run, exit, exit_of_proof};
 use engine::exit::ExitStatus;
 use engine::imported;
@@ -142,8 +143,12 @@ pub fn render_conclusion(run: &Run, style: Style) -> String {
 pub fn model_line(outcome: &ModelOutcome) -> Option<String> {
     let values =
         if outcome.values.is_empty() { String::new() } else { format!(" ({})", outcome.values.join(", ")) };
-    (!outcome.is_violated())
-        .then(|| format!("model `{}`{values}: {}\n", outcome.configuration, outcome.check.summary()))
+    let name = if outcome.configuration == NO_FILE {
+        String::new()
+    } else {
+        format!(" `{}`", outcome.configuration)
+    };
+    (!outcome.is_violated()).then(|| format!("model{name}{values}: {}\n", outcome.check.summary()))
 }
 
 /// Writes a line for each assumption that was added, unless the verdict line lists them.

@@ -131,6 +131,7 @@ fn element_names(module: &Module, sizes: &Sizes) -> ModelValues {
         sizes: grown,
         constants,
         integers: sizes.integers.clone(),
+        large_integers: Vec::new(),
         choices: eval::instance::Choices::default(),
     };
     let names = Names::new(module, &instance);

@@ -108,10 +108,9 @@ impl Messages<'_> {
 
     /// What is assumed, each obligation that is not proved as written, and their number.
     pub(super) fn results(&self, obligations: &[Span], results: &FileResults) {
-        for Assumed { name, span, is_assumption } in &results.assumed {
-            let kind = if *is_assumption { "the instance's assumption" } else { "the theorem" };
+        for Assumed { name, span } in &results.assumed {
             let name = if name.is_empty() { String::new() } else { format!(" {name}") };
-            self.at(*span, WARNING, &format!("Assumed without a proof in this run: {kind}{name}."));
+            self.at(*span, WARNING, &format!("Assumed without a proof in this run: the theorem{name}."));
         }
 
         let mut n_failed = 0;

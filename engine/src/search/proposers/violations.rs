@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use budget::Budget;
+use eval::instance::Instance;
 use eval::samples::{Sample, Size, most_typical};
 use eval::search::conjuncts;
 use eval::specification::{invariance_claim, specification};
 use eval::successors::SpecPlan;
+use lang::typed::{Fact, Module};
 use refute::violation::{Property, ViolationSearch};
 
-use crate::evidence::{ViolatingTrace, large_instances};
+use crate::evidence::{ViolatingTrace, large_instances, large_integers};
 use crate::search::pool::GoalId;
 use crate::search::prover::Prover;
 
@@ -23,6 +25,30 @@ pub(in crate::search) fn in_large_instance(prover: &Prover<'_>, goal: GoalId) ->
     let module = prover.assumptions.module(&goal.assumptions);
     let limits = prover.search_limits(prover.settings.search)?;
     large_instances::find_violation(&module, model, goal.fact, &prover.front.samples, limits)
+}
+
+/// A violation that needs an action to choose a large integer.
+pub(in crate::search) fn with_large_integers(
+    prover: &Prover<'_>,
+    goal: GoalId,
+    allowance: Duration,
+) -> Option<ViolatingTrace> {
+    let goal = &prover.pool.goals[goal];
+    let module = prover.assumptions.module(&goal.assumptions);
+    let instance = || match &prover.front.model {
+        Some(model) => model.similar_instance(&module),
+        None => typical_instance(prover, &module, &module.facts[goal.fact]),
+    };
+    let solving = prover.solving(&prover.stop);
+    let budget = Budget::new(allowance);
+    large_integers::find_violation(
+        &module,
+        goal.fact,
+        &instance,
+        &prover.pool.decomposition.program,
+        &solving,
+        budget,
+    )
 }
 
 /// The violations of some invariants of a model that one series of walks finds, beyond its constraints and with at least
@@ -69,8 +95,14 @@ pub(in crate::search) fn deep(
     let search =
         ViolationSearch::of_theorem(&module, theorem, prover.stop.flag())?.adding_to(&prover.front.samples);
 
-    let steps = SpecPlan::new(&module, &specification(&module, theorem)?);
+    search
+        .find_deep(typical_instance(prover, &module, theorem).as_ref(), Budget::new(allowance))
+        .map(Into::into)
+}
+
+/// An instance in which the specification of a theorem has many behaviors.
+fn typical_instance(prover: &Prover<'_>, module: &Module, theorem: &Fact) -> Option<Instance> {
+    let steps = SpecPlan::new(module, &specification(module, theorem)?);
     let samples = prover.front.samples.of_size(&steps, TYPICAL, &|| prover.stop.is_set());
-    let typical = most_typical(samples.all.iter()).map(Sample::instance_for_walks);
-    search.find_deep(typical.as_ref(), Budget::new(allowance)).map(Into::into)
+    most_typical(samples.all.iter()).map(Sample::instance_for_walks)
 }

@@ -12,11 +12,18 @@ use crate::search::pool::GoalId;
 use crate::search::proposers::violations;
 
 impl Search<'_, '_> {
-    pub(in crate::search) fn search_larger_instances(&mut self, goal: GoalId, _: Duration) -> Result<()> {
+    pub(in crate::search) fn search_larger_instances(
+        &mut self,
+        goal: GoalId,
+        allowance: Duration,
+    ) -> Result<()> {
         if !self.needs_invariant(goal) {
             return Ok(());
         }
-        let trace = self.prover.ask(|it| violations::in_large_instance(it, goal));
+        let trace = self.prover.ask(|it| {
+            violations::in_large_instance(it, goal)
+                .or_else(|| violations::with_large_integers(it, goal, allowance))
+        });
         self.record_violation(goal, trace)
     }
 

@@ -87,6 +87,14 @@ fn mistakes_in_an_inner_module_stay_there() {
 }
 
 #[test]
+fn a_proof_that_is_too_deep_is_one_error() {
+    let steps = (1..=1000).map(|level| format!("<{level}>1. TRUE\n"));
+    let ends = (1..=1000).rev().map(|level| format!("<{level}> QED OBVIOUS\n"));
+    let deep = format!("THEOREM TRUE\n{}OBVIOUS\n{}", steps.collect::<String>(), ends.collect::<String>());
+    assert_eq!(super::codes(&deep), ["nesting-too-deep"]);
+}
+
+#[test]
 fn sequents() {
     round_trip(
         "THEOREM T == ASSUME NEW x \\in S, NEW P(_), NEW _ + _, STATE s, CONSTANT c \\in T, NEW VARIABLE v PROVE a",

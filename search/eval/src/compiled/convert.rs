@@ -248,7 +248,7 @@ pub fn configured_instance<'m>(
     let constants = module.constants.iter().map(constant).collect::<Result<_, _>>()?;
     let sizes = elements.iter().map(|names| u32::try_from(names.len().max(1)).unwrap_or(u32::MAX)).collect();
     Ok((
-        Instance { sizes, constants, integers, choices: Choices::default() },
+        Instance { sizes, constants, integers, large_integers: Vec::new(), choices: Choices::default() },
         Names::with_element_names(module, elements),
     ))
 }

@@ -14,6 +14,7 @@ use super::enumerate::Enumeration;
 use super::integers::has_families;
 use super::lazy::{Lazy, LazyValue, MemberList};
 use super::{Evaluation, Evaluator, Stuck, StuckReason};
+use crate::instance::MAX_SEARCHED_INTEGERS;
 use crate::value::Value;
 
 /// The domain of a bound variable.
@@ -216,6 +217,14 @@ impl Evaluation<'_> {
         set: &LazyValue,
         of_integers: bool,
     ) -> Result<Enumeration, Stuck> {
+        if of_integers
+            && !self.instance.large_integers.is_empty()
+            && self.is_too_large_to_search(e, binders, body, set)
+        {
+            let mut members: Vec<Value> = self.instance.integers_to_try().map(Value::Int).collect();
+            members.retain(|it| self.is_member(&LazyValue::Plain(it.clone()), set, e.span) == Ok(true));
+            return Ok(Enumeration { list: MemberList::Vec(members), missing: Some(StuckReason::TooLarge) });
+        }
         if (of_integers || has_families(set))
             && self.is_finite(set, e.span)? != Some(true)
             && let Some((low, high)) = self.deciding_range(e, binders, body)
@@ -231,6 +240,15 @@ impl Evaluation<'_> {
             return Ok(Enumeration { list: MemberList::Vec(few), missing: None });
         }
         self.enumerate(set, e.span)
+    }
+
+    /// Whether deciding a quantifier over a set of integers would take many instances.
+    fn is_too_large_to_search(&mut self, e: &Expr, binders: &[Binder], body: &Expr, set: &LazyValue) -> bool {
+        if self.is_finite(set, e.span) == Ok(Some(true)) {
+            return !self.enumerate(set, e.span).is_ok_and(|it| it.list.len() <= MAX_SEARCHED_INTEGERS);
+        }
+        let range = self.deciding_range(e, binders, body);
+        range.is_none_or(|(low, high)| high.abs_diff(low) > MAX_SEARCHED_INTEGERS as u64)
     }
 }
 

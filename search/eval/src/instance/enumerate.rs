@@ -232,8 +232,13 @@ impl<'m> InstanceSearch<'m> {
             constants.push(any.clone());
             constants
         });
-        let draft =
-            Instance { sizes: all, constants, integers: sizes.integers.clone(), choices: Choices::default() };
+        let draft = Instance {
+            sizes: all,
+            constants,
+            integers: sizes.integers.clone(),
+            large_integers: Vec::new(),
+            choices: Choices::default(),
+        };
         let mut conjuncts = Vec::new();
         for (_, statement) in assumptions(module) {
             collect_conjuncts(module, statement, &mut conjuncts);

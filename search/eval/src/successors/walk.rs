@@ -15,6 +15,7 @@ use std::sync::Arc;
 use lang::ids::{Id, IdVec};
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::build::number;
 use lang::typed::{Expr, ExprKind, LocalId, Time, VariableId};
 
 use super::draw::ValueDrawer;
@@ -24,6 +25,7 @@ use crate::dice::Dice;
 use crate::env::Env;
 use crate::evaluate::{Bounds, Evaluator, MORE_STACK, Moment, RED_ZONE, Stuck, StuckReason};
 use crate::instance::Instance;
+use crate::instance::MAX_SEARCHED_INTEGERS;
 use crate::value::{InfiniteSet, State, Value};
 
 /// The maximum number of integers enumerated.
@@ -559,6 +561,19 @@ impl Walker<'_, '_> {
         let span = set.span;
         let integers = &self.evaluator.instance().integers;
         let value = self.value(set, term, env, walk, context);
+
+        let instance = self.evaluator.instance();
+        if !instance.large_integers.is_empty()
+            && matches!(&set.sort, Sort::Set(member) if **member == Sort::Int)
+            && !matches!(&value, Ok(Value::Set(all)) if all.len() <= MAX_SEARCHED_INTEGERS)
+        {
+            let numbers = instance.integers_to_try().map(|it| number(it.into(), span)).collect();
+            let tried = Expr::new(ExprKind::SetEnum(numbers), set.sort.clone(), span);
+            let members = Expr::new(ExprKind::Intersect(tried, set.clone()), set.sort.clone(), span);
+            if let Value::Set(values) = self.value(&members, term, env, walk, context)? {
+                return Ok(Items { values, is_complete: self.evaluator.bounded(span).is_ok() });
+            }
+        }
 
         // A random walk draws functions instead, and `ENABLED` lets another conjunct assign the variable.
         if let Err(Stuck { reason: StuckReason::Infinite, .. }) = value

@@ -81,7 +81,13 @@ fn contradiction_diagnostic(check: &VacuityCheck, contradiction: &Contradiction)
             (Code("no-initial-state"), message, "fix one of the conditions".to_owned())
         }
         VacuitySubject::Action { theorem: _, branch } => {
-            let message = format!("`{branch}` is never enabled: {}", describe_conditions(&names));
+            // A disjunct without a name has its number.
+            let action = if branch.parse::<usize>().is_ok() {
+                format!("action {branch}")
+            } else {
+                format!("`{branch}`")
+            };
+            let message = format!("{action} is never enabled: {}", describe_conditions(&names));
             let help = if are_involved(PremiseKind::Conjunct) {
                 "check whether the condition or the invariant is wrong".to_owned()
             } else {
