@@ -121,6 +121,37 @@ fn an_option_is_refused_where_it_would_be_lost() {
     }
 }
 
+/// Each account receives at most `Limit` in a step, and only after the bank has opened.
+const BANK: &str = r#"---- MODULE M ----
+EXTENDS Integers
+VARIABLES isOpen, balance
+Accounts == {"a", "b"}
+Init == isOpen = FALSE /\ balance = [a \in Accounts |-> 0]
+Open == isOpen' = TRUE /\ UNCHANGED balance
+Pay(a, amount) ==
+  /\ isOpen /\ amount =< 70000000 /\ balance[a] + amount =< 200000000
+  /\ balance' = [balance EXCEPT ![a] = @ + amount] /\ UNCHANGED isOpen
+Next == Open \/ \E a \in Accounts, amount \in Nat : Pay(a, amount)
+Unlucky == balance["b"] # 123456789
+Capped == \A a \in Accounts : balance[a] \in Nat /\ balance[a] =< 200000000
+====
+"#;
+
+#[test]
+fn a_violation_that_needs_large_integers_is_found_and_replayed() {
+    for (name, set) in [("naturals", "Nat :"), ("interval", "0..4000000000 :")] {
+        let folder = project(name, &[("M.tla", &BANK.replace("Nat :", set))]);
+        let options = ["M.tla", "--no-kernel", "--cache", "rw", "--cache-dir", "cache", "--inv"];
+        for _ in 0..2 {
+            let (code, text) = run_in(&folder, &[&options[..], &["Unlucky"]].concat());
+            assert!(code == 1 && text.contains("`Unlucky` is violated after 3 steps"), "{code}\n{text}");
+        }
+
+        let (code, text) = run_in(&folder, &[&options[..], &["Capped"]].concat());
+        assert_eq!(code, 0, "{text}");
+    }
+}
+
 const TYPED: &str = r#"---- MODULE M ----
 EXTENDS Integers, Variants
 VARIABLES

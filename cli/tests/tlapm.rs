@@ -172,6 +172,34 @@ fn a_cited_theorem_of_another_module_is_listed_as_assumed() {
 }
 
 #[test]
+fn a_theorem_of_an_instance_needs_the_assumptions_of_that() {
+    let base = "---- MODULE Base ----\nCONSTANT N\nASSUME One == N = 1\nTHEOREM Same == N = 1 BY One\n====\n";
+    let with = |value: u8| {
+        let body = format!("I == INSTANCE Base WITH N <- {value}\nTHEOREM {value} = 1 BY I!Same");
+        project("instance", &[("M.tla", &format!("---- MODULE M ----\n{body}\n====\n")), ("Base.tla", base)])
+    };
+    assert_says(&with(1), "M.tla", 0, "All 1 obligation proved.");
+    assert_says(&with(2), "M.tla", 3, "it rests on `I!One`, which the instance is not proved to satisfy");
+
+    let instance = "I == INSTANCE CacheTree WITH Node <- {}, root <- 1, tree <- {}, anc <- {}";
+    let text = format!("---- MODULE M ----\n{instance}\nTHEOREM FALSE BY I!RootIsNode\n====\n");
+    assert_says(&example("standard-instance", &text), "M.tla", 3, "1/1 obligation failed.");
+}
+
+#[test]
+fn the_library_is_not_trusted_over_a_replaced_module() {
+    let own = "---- MODULE FiniteSets ----\nIsFiniteSet(S) == TRUE\nCardinality(S) == 7\n====\n";
+    let with = |citation: &str| {
+        let body = format!("EXTENDS Integers, FiniteSets, FiniteSetTheorems\nTHEOREM 7 = 0 BY {citation}");
+        let text = format!("---- MODULE M ----\n{body}\n====\n");
+        project("replaced", &[("M.tla", &text), ("FiniteSets.tla", own)])
+    };
+    let warning = "Assumed without a proof in this run: the theorem FS_EmptySet.";
+    assert_says(&with("FS_EmptySet DEF Cardinality"), "M.tla", 0, warning);
+    assert_says(&with("DEF Cardinality"), "M.tla", 3, "1/1 obligation failed.");
+}
+
+#[test]
 fn contradictory_assumptions_fail_the_run() {
     let with = |assumption: &str| {
         let body = format!("CONSTANT N\nASSUME Given == {assumption}\nTHEOREM N = 2 BY Given");
