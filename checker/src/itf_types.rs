@@ -42,12 +42,12 @@ impl ItfTypes {
     }
 
     /// Whether they can change the notation of any value.
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.variables.is_empty() && self.tags.is_empty()
     }
 
     /// The value of a variable in ITF.
-    pub(crate) fn write(&self, variable: &str, value: &Value) -> Json {
+    pub fn write(&self, variable: &str, value: &Value) -> Json {
         self.write_as(value, self.variables.get(variable).unwrap_or(&Type::Other))
     }
 

@@ -209,6 +209,15 @@ fn an_annotation_tells_a_map_from_a_sequence_and_a_record() {
 }
 
 #[test]
+fn annotations_need_no_configuration() {
+    let folder = project("unconfigured", &[("M.tla", TYPED)]);
+    assert_eq!(run_in(&folder, &["model-check", "M.tla", "--check", "Idle", "--itf", "trace.json"]).0, 1);
+    let state = &read_trace(&folder)["states"][1];
+    assert_eq!(state["job"], json!({"tag": "Busy", "value": integer(2)}));
+    assert_eq!(state["load"], json!({"#map": [[integer(1), integer(5)]]}));
+}
+
+#[test]
 fn variants_and_maps_are_read_back() {
     let folder = with_trace("read", TYPED);
     let (code, text) =

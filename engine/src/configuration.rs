@@ -7,10 +7,12 @@
 
 mod command_line;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
+use lang::ast::UnitKind;
 use lang::config::{self, Binding, Config, Replacement};
 use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::read;
@@ -86,7 +88,14 @@ fn drop_undeclared_constants(loaded: &mut LoadedModule, config: &mut Config) {
         bindings: &config.bindings,
         ..resolve::Options::default()
     };
-    if config.bindings.is_empty() || loaded.diagnostics.iter().any(|it| it.severity == Severity::Error) {
+    // Resolving a large module takes as long as a small search, so the usual case is told from the declarations.
+    let declared = declared_names(loaded);
+    let is_plain = |it: &Binding| {
+        !matches!(it.to, Replacement::Value(_)) || (it.module.is_none() && declared.contains(&*it.name.text))
+    };
+    if config.bindings.iter().all(is_plain)
+        || loaded.diagnostics.iter().any(|it| it.severity == Severity::Error)
+    {
         return;
     }
     let resolved = resolve::resolve_with(&loaded.root, &loaded.library, UnparsedNames::default(), &options);
@@ -99,6 +108,26 @@ fn drop_undeclared_constants(loaded: &mut LoadedModule, config: &mut Config) {
             loaded.diagnostics.push(Diagnostic { message, ..error.warning() });
         }
     }
+}
+
+/// The constants and the operators that the root module and the modules that it extends declare themselves.
+fn declared_names(loaded: &LoadedModule) -> BTreeSet<&str> {
+    let mut names = BTreeSet::new();
+    let mut visited = BTreeSet::new();
+    let mut pending = vec![&loaded.root];
+    while let Some(module) = pending.pop() {
+        for unit in module.units.iter().filter(|unit| !unit.local) {
+            if let UnitKind::Constants(constants) = &unit.kind {
+                names.extend(constants.iter().map(|constant| constant.name.text.as_str()));
+            } else if let UnitKind::Operator(definition) = &unit.kind {
+                names.insert(definition.name.text.as_str());
+            }
+        }
+        for extended in module.extends.iter().filter(|name| visited.insert(&name.text)) {
+            pending.extend(loaded.library.iter().find(|known| known.name.text == extended.text));
+        }
+    }
+    names
 }
 
 /// Parses a configuration file, or the configuration inside a module's file.

@@ -29,7 +29,7 @@ use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
 use crate::verdict::checks::{CheckKind, CheckResult, SideCheck};
-use crate::wording::{counted, listed_up_to};
+use crate::wording::listed_up_to;
 use vcgen::expr::visit_reachable;
 
 /// The three kinds of scope, the widest first.
@@ -132,10 +132,7 @@ impl Scope {
     fn text_as(&self, kind: ScopeKind, n_names: usize) -> String {
         let phrase = |parts: &[(&str, &[String])]| {
             let parts = parts.iter().filter(|(_, names)| !names.is_empty());
-            let list = |names: &[String]| match n_names {
-                0 => counted(names.len(), "constant"),
-                _ => listed_up_to(names, n_names),
-            };
+            let list = |names: &[String]| listed_up_to(names, n_names);
             parts.map(|(words, names)| format!("{words} {}", list(names))).collect::<Vec<_>>().join(" and ")
         };
         let general = match kind {

@@ -9,7 +9,7 @@ use engine::driver::Run;
 use engine::driver::families::WiderProof;
 use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
-use engine::scope::{Scope, Scopes};
+use engine::scope::{Scope, ScopeKind, Scopes};
 use engine::wording::{counted, listed};
 use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
@@ -171,7 +171,13 @@ impl Family {
             return self.remark.unwrap_or("for the models above").to_owned() + &conditions;
         };
         let text = |n_names: usize| scope.abridged_text(n_names) + &conditions;
-        (1..=MAX_NAMES).rev().map(text).find(|text| width(text) <= room).unwrap_or_else(|| text(0))
+        let without_names = match scope.kind() {
+            ScopeKind::AllSizes => "for all sizes of the constants above",
+            ScopeKind::Bounded => "only within the bounds above",
+            ScopeKind::Model => "for this model",
+        };
+        let fitting = (1..=MAX_NAMES).rev().map(text).find(|text| width(text) <= room);
+        fitting.unwrap_or_else(|| format!("{without_names}{conditions}"))
     }
 }
 

@@ -1,10 +1,11 @@
 //! Model checking of a typed module: explicit-state search on a finite instance, and bounded model checking
 //! (`--unroll`).
 
+use std::cell::LazyCell;
 use std::time::Instant;
 
 use anyhow::{Result, anyhow, bail};
-use checker::{Confirmation, Named, Outcome};
+use checker::{Confirmation, ItfTypes, Named, Outcome};
 use engine::driver::Front;
 use engine::load::LoadedModule;
 use eval::compiled::{self, Converter};
@@ -15,6 +16,7 @@ use eval::show::Names;
 use eval::specification::{self, SafetySpec};
 use eval::successors::SpecPlan;
 use lang::diag::{Code, Diagnostic};
+use lang::resolve::UnparsedNames;
 use lang::typed::{Expr, Module};
 use refute::UnrollLimits;
 use report::graph::state::operator;
@@ -138,13 +140,23 @@ pub(super) fn check_instance(
         Outcome::Complete | Outcome::Stopped(_) => None,
     };
     let traces = trace.into_iter().chain(&mut checked.report.deadlock).chain(&mut checked.report.walks);
+    let annotated = LazyCell::new(|| {
+        let resolved = lang::resolve::resolve(&front.ast, &front.library, UnparsedNames::default());
+        ItfTypes::of(&resolved.value, &front.sources)
+    });
     for step in traces.flat_map(|trace| &mut trace.steps) {
         let state = converter.typed_state(&step.state);
         let arguments = step.label.args.iter_mut().chain(&mut step.label.witnesses).map(|(_, value)| value);
         step.state.iter_mut().chain(arguments).for_each(|value| *value = compiled::without_variants(value));
         let Some(state) = state else { continue };
-        let values = state.iter().map(|value| report::itf::value(module, converter.names(), value));
-        checked.sorted_itf.insert(step.state.clone(), values.collect());
+        // A module that is written for Apalache says itself how its values are written.
+        let values = if annotated.is_empty() {
+            state.iter().map(|value| report::itf::value(module, converter.names(), value)).collect()
+        } else {
+            let named = module.variables.iter().zip(&step.state);
+            named.map(|(variable, value)| annotated.write(&variable.name, value)).collect()
+        };
+        checked.sorted_itf.insert(step.state.clone(), values);
     }
     checked.constants = constant_values(module, &instance, converter.names());
     let is_listed =
