@@ -18,7 +18,7 @@ const OLDEST_SYSTEM: [u32; 3] = [4, 13, 3];
 /// The hash of the current encoding sources, and the hash of an earlier version that gave Z3 the same terms.
 /// Mapping one to the other keeps users' caches valid. Any other change to
 /// those sources gives a new encoding hash.
-const SAME_ENCODING: (&str, &str) = ("de3edd3ab49ea2dc", "1ed3e55fe915b875");
+const SAME_ENCODING: (&str, &str) = ("f87dfe1051e812df", "1ed3e55fe915b875");
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 fn main() {

@@ -213,8 +213,8 @@ pub struct Input {
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Prove a predicate in every state, or an action in every step
-    #[arg(long = "invariant", alias = "inv", value_name = "NAME", value_delimiter = ',')]
+    /// Prove that this state predicate is an invariant; may be repeated
+    #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,
 }
 

@@ -97,6 +97,42 @@ fn an_action_invariant_holds_in_every_step_even_if_it_changes_nothing() {
 }
 
 #[test]
+fn an_action_invariant_is_about_the_action_of_the_specification() {
+    let with = |action: &str| {
+        COUNTER.replace("====", &format!("Next == Up\nSpec == Start /\\ [][{action}]_x\n===="))
+    };
+    for (action, code) in [("Up", 0), ("Idle", 1), ("Up \\/ Down", 2)] {
+        let config = "SPECIFICATION Spec CONSTANT N = 2 CHECK_DEADLOCK FALSE";
+        let folder = project("specified", &[("M.tla", &with(action)), ("M.cfg", config)]);
+        let (actual, text) = run_in(&folder, &["M.tla", "--no-kernel", "--inv", "Grows"]);
+        assert_eq!(actual, code, "{action}: {text}");
+    }
+}
+
+#[test]
+fn a_theorem_may_use_the_predicate_of_the_constants_and_the_report_names_it() {
+    let folder = project("theorem", &[("M.tla", &COUNTER.replace("====", "THEOREM Large == N >= 1\n===="))]);
+    let (code, text) = run_in(&folder, &["M.tla", "-q", "--no-kernel", "--cinit", "Positive"]);
+    assert!(code == 0 && text.contains("with `Positive`"), "{code}\n{text}");
+    assert_eq!(run_in(&folder, &["M.tla", "--no-kernel", "--cinit", "Any"]).0, 1);
+
+    let (code, text) = run_in(&folder, &["M.tla", "--init", "Start", "--next", "Up", "--cinit", "Two"]);
+    assert!(code == 2 && text.contains("apply to invariants and properties, but none is named"), "{text}");
+}
+
+#[test]
+fn a_predicate_of_the_constants_replaces_no_definition() {
+    let base = "---- MODULE Base ----\nCONSTANT N\n====\n";
+    let text = COUNTER
+        .replace("CONSTANT N", "N == 3\nI == INSTANCE Base")
+        .replace("====", "Even == x % 2 = 0\n====");
+    let folder = project("defined", &[("M.tla", &text), ("Base.tla", base)]);
+    let (code, text) =
+        run_in(&folder, &["M.tla", "--init", "Start", "--next", "Up", "--cinit", "Two", "--inv", "Even"]);
+    assert!(code != 0 && !text.contains("\nPROVED"), "{code}\n{text}");
+}
+
+#[test]
 fn an_option_replaces_only_its_part_of_the_configuration() {
     let config = "INIT Start NEXT Up CONSTANT N = 2 INVARIANT Natural CHECK_DEADLOCK FALSE";
     let folder = project("configured", &[("M.tla", COUNTER), ("M.cfg", config)]);

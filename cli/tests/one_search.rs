@@ -193,7 +193,7 @@ fn a_stored_proof_that_does_not_fit_leaves_nothing_behind() {
         .unwrap();
 
     let outline = |(code, text): (i32, String)| {
-        (code, text.lines().filter(|it| !it.contains("rlimit")).collect::<String>())
+        (code, text.lines().filter(|it| !it.ends_with(" s")).collect::<String>())
     };
     assert_eq!(
         outline(cached(&folder, &["M", "--no-kernel"])),

@@ -187,6 +187,12 @@ fn a_theorem_of_an_instance_needs_the_assumptions_of_that() {
 }
 
 #[test]
+fn a_theorem_of_an_inner_module_is_an_error_instead_of_being_skipped() {
+    let text = "---- MODULE M ----\n---- MODULE Inner ----\nTHEOREM 1 = 2 OBVIOUS\n====\nTHEOREM TRUE OBVIOUS\n====\n";
+    assert_says(&example("inner", text), "M.tla", 3, "the inner module `Inner` cannot be checked");
+}
+
+#[test]
 fn the_library_is_not_trusted_over_a_replaced_module() {
     let own = "---- MODULE FiniteSets ----\nIsFiniteSet(S) == TRUE\nCardinality(S) == 7\n====\n";
     let with = |citation: &str| {

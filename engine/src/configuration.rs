@@ -12,15 +12,15 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use lang::ast::UnitKind;
+use lang::ast::{Module, UnitKind};
 use lang::config::{self, Binding, Config, Replacement};
 use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::read;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::{FileId, Span};
 
-pub(crate) use self::command_line::with_invariants;
-pub use self::command_line::{Behavior, NO_FILE};
+pub(crate) use self::command_line::configure;
+pub use self::command_line::{ApalacheOptions, NO_FILE};
 use crate::files::{self, InputKind};
 use crate::load::{LoadedModule, has_theorem};
 use crate::wording::listed;
@@ -42,6 +42,8 @@ pub struct Configuration {
     pub span: Span,
     /// Its contents.
     pub config: Config,
+    /// The predicate of the constants that the command line has made an assumption of the module.
+    pub assumed: Option<String>,
 }
 
 /// The module that a command-line argument names: `Foo` and `Foo.cfg` both mean `Foo.tla` or `Foo.pax`.
@@ -77,7 +79,7 @@ pub fn attach(loaded: &mut LoadedModule, file: &Path, explicit: Option<&Path>) {
     loaded.diagnostics.extend(parsed.diagnostics);
     let (name, mut config) = (loaded.sources.files[id].name.clone(), parsed.value);
     drop_undeclared_constants(loaded, &mut config);
-    loaded.configuration = Some(Configuration { name, span: start_of(id), config });
+    loaded.configuration = Some(Configuration { name, span: start_of(id), config, assumed: None });
 }
 
 /// Removes each `C = v` for which the module has no `C`, with a warning. TLC ignores such lines, so
@@ -113,21 +115,29 @@ fn drop_undeclared_constants(loaded: &mut LoadedModule, config: &mut Config) {
 /// The constants and the operators that the root module and the modules that it extends declare themselves.
 fn declared_names(loaded: &LoadedModule) -> BTreeSet<&str> {
     let mut names = BTreeSet::new();
+    let units = extended_modules(loaded).into_iter().flat_map(|module| &module.units);
+    for unit in units.filter(|unit| !unit.local) {
+        if let UnitKind::Constants(constants) = &unit.kind {
+            names.extend(constants.iter().map(|constant| constant.name.text.as_str()));
+        } else if let UnitKind::Operator(definition) = &unit.kind {
+            names.insert(definition.name.text.as_str());
+        }
+    }
+    names
+}
+
+/// The root module, and those that it extends directly or indirectly.
+fn extended_modules(loaded: &LoadedModule) -> Vec<&Module> {
+    let mut modules = Vec::new();
     let mut visited = BTreeSet::new();
     let mut pending = vec![&loaded.root];
     while let Some(module) = pending.pop() {
-        for unit in module.units.iter().filter(|unit| !unit.local) {
-            if let UnitKind::Constants(constants) = &unit.kind {
-                names.extend(constants.iter().map(|constant| constant.name.text.as_str()));
-            } else if let UnitKind::Operator(definition) = &unit.kind {
-                names.insert(definition.name.text.as_str());
-            }
-        }
+        modules.push(module);
         for extended in module.extends.iter().filter(|name| visited.insert(&name.text)) {
             pending.extend(loaded.library.iter().find(|known| known.name.text == extended.text));
         }
     }
-    names
+    modules
 }
 
 /// Parses a configuration file, or the configuration inside a module's file.

@@ -35,7 +35,7 @@ use crate::account::Account;
 use crate::assumptions::{self as implicit_assumptions, WithheldAssumption};
 use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
-use crate::configuration::{self, Behavior};
+use crate::configuration::{self, ApalacheOptions};
 use crate::confirmation::Confirmation;
 use crate::conjuncts::{Answer, Judging};
 use crate::event::{Event, Phase};
@@ -357,14 +357,14 @@ pub fn read_main(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Fro
 /// The same with each module of a file that has theorems; the main one comes first, and only it has a
 /// configuration.
 pub fn read_all(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<Front>> {
-    read_all_with(file, wanted, &Behavior::default(), until)
+    read_all_with(file, wanted, &ApalacheOptions::default(), until)
 }
 
-/// [`read_all`], with the formulas that the command line names for the behaviors of the main module.
+/// [`read_all`], with the definitions that Apalache's options name in the main module.
 pub fn read_all_with(
     file: &Path,
     wanted: &ProofRequest,
-    behavior: &Behavior,
+    options: &ApalacheOptions,
     until: Until,
 ) -> Result<Vec<Front>> {
     let file = &load::find_module(file)?;
@@ -372,8 +372,8 @@ pub fn read_all_with(
     let mut loaded = timed(&mut times.parse, || load_linked(file, wanted))?;
     if let Some(main) = loaded.first_mut() {
         configuration::attach(main, file, wanted.config.as_deref());
-        behavior.apply(main);
-        model::prepare(main, &wanted.invariants);
+        let config = configuration::configure(main, options, &wanted.invariants);
+        model::prepare_for(main, &config);
     }
     load::drop_main_without_theorems(&mut loaded);
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, std::mem::take(&mut times), until)).collect())

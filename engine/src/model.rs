@@ -50,7 +50,7 @@ use self::coincidences::NeighborCheck;
 use self::continued_check::Checkpoint;
 use self::family::Family;
 use crate::attempt::Solving;
-use crate::configuration::Configuration;
+use crate::configuration::{ApalacheOptions, Configuration};
 use crate::load::LoadedModule;
 use crate::module_files::ReadRecording;
 use crate::stop::Stop;
@@ -199,7 +199,7 @@ impl ModelCheck {
 /// Adds the properties of a module's configuration to it as theorems, and sets [`LoadedModule::model`].
 /// `invariants` are those of `--invariant`, which replace the properties of the configuration.
 pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
-    let config = crate::configuration::with_invariants(loaded, invariants);
+    let config = crate::configuration::configure(loaded, &ApalacheOptions::default(), invariants);
     prepare_for(loaded, &config);
 }
 

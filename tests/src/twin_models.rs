@@ -33,7 +33,8 @@ pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
     let file = loaded.sources.add("Example.cfg", bindings.as_str());
     let config = lang::config::parse(file, &bindings).value;
     let span = Span { file, start: 0, end: 0 };
-    loaded.configuration = Some(Configuration { name: "Example.cfg".to_owned(), span, config });
+    loaded.configuration =
+        Some(Configuration { name: "Example.cfg".to_owned(), span, config, assumed: None });
     model::prepare(&mut loaded, &[]);
     let model = loaded.model.clone()?;
     // Constants that violate an assumption are no model of the example.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use engine::configuration::Behavior;
+use engine::configuration::ApalacheOptions;
 use engine::shard::Shard;
 
 use super::{CacheOptions, Input, KernelOptions, OutputOptions, SolverOptions};
@@ -16,7 +16,7 @@ pub struct Prove {
     pub input: Input,
     /// The behaviors, where they are not those of the configuration.
     #[command(flatten)]
-    pub behavior: BehaviorOptions,
+    pub apalache: ApalacheArguments,
     /// Solver options.
     #[command(flatten)]
     pub solving: SolverOptions,
@@ -58,10 +58,10 @@ pub struct Prove {
     pub kernel: KernelOptions,
 }
 
-/// The options with which Apalache names the behaviors of a module. A saved run or a certificate does not record them.
+/// The options with which Apalache names what to check. A saved run or a certificate does not record them.
 #[derive(Clone, Debug, Args)]
 #[group(multiple = true, conflicts_with_all = ["shard", "save", "certificate"])]
-pub struct BehaviorOptions {
+pub struct ApalacheArguments {
     /// The initial predicate, in place of the configured specification
     #[arg(long, value_name = "NAME", value_parser = identifier, hide_short_help = true)]
     pub init: Option<String>,
@@ -71,12 +71,21 @@ pub struct BehaviorOptions {
     /// Assume this predicate of the constants
     #[arg(long, value_name = "NAME", value_parser = identifier, hide_short_help = true)]
     pub cinit: Option<String>,
+    /// Prove predicates in every state, and actions in every step, in place of the configured properties
+    #[arg(long, value_name = "NAME,...", value_parser = identifier, value_delimiter = ',')]
+    #[arg(conflicts_with = "invariants", hide_short_help = true)]
+    pub inv: Vec<String>,
 }
 
-impl BehaviorOptions {
+impl ApalacheArguments {
     /// Converts to the engine's description.
-    pub fn behavior(&self) -> Behavior {
-        Behavior { init: self.init.clone(), next: self.next.clone(), constants: self.cinit.clone() }
+    pub fn options(&self) -> ApalacheOptions {
+        ApalacheOptions {
+            init: self.init.clone(),
+            next: self.next.clone(),
+            constants: self.cinit.clone(),
+            invariants: self.inv.clone(),
+        }
     }
 }
 

@@ -32,7 +32,7 @@ struct Compiled {
 struct Evaluation {
     /// The number of the state, or of the first state of the step; `None` for a constant expression.
     state: Option<usize>,
-    result: Result<Value, Diagnostic>,
+    result: Result<Value, Box<Diagnostic>>,
 }
 
 /// Evaluates the expressions and prints their values.
@@ -167,15 +167,11 @@ fn evaluate(
         evaluator.allow_steps(u64::MAX);
         match evaluator.value(term) {
             Ok(value) => Ok(evaluator.export(value)),
-            Err(Stuck::Error(error)) => Err(error.diagnostic()),
+            Err(Stuck::Error(error)) => Err(Box::new(error.diagnostic())),
             Err(Stuck::Limit(limit)) => {
                 let reason = if limit == Limit::Memory { "has run out of memory" } else { "was stopped" };
-                Err(Diagnostic::error(
-                    Code("not-evaluated"),
-                    format!("the evaluation {reason}"),
-                    expression.span,
-                    "",
-                ))
+                let message = format!("the evaluation {reason}");
+                Err(Box::new(Diagnostic::error(Code("not-evaluated"), message, expression.span, "")))
             }
         }
     };
@@ -217,11 +213,8 @@ fn render_text(
 
     let first_error =
         |all: &Vec<Evaluation>| all.iter().find_map(|evaluation| evaluation.result.clone().err());
-    out + &render_diagnostics(
-        &loaded.sources,
-        &results.iter().filter_map(first_error).collect::<Vec<_>>(),
-        style,
-    )
+    let errors: Vec<Diagnostic> = results.iter().filter_map(first_error).map(|error| *error).collect();
+    out + &render_diagnostics(&loaded.sources, &errors, style)
 }
 
 fn render_json(args: &Eval, results: &[Vec<Evaluation>]) -> Result<String> {

@@ -11,7 +11,7 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use engine::attempt::{self, Solving};
 use engine::cache::Cache;
-use engine::configuration::Behavior;
+use engine::configuration::ApalacheOptions;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::{EarlyCounterexample, Event};
 use engine::exit::ExitStatus;
@@ -46,8 +46,8 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     emit::ensure_distinct_files(&args.output.reporting.emit)?;
     if args.input.files.iter().any(|it| folder::is_folder(it)) {
         ensure!(
-            args.behavior.behavior() == Behavior::default(),
-            "`--init`, `--next` and `--cinit` need a module, not a folder"
+            args.apalache.options() == ApalacheOptions::default(),
+            "`--init`, `--next`, `--cinit` and `--inv` need a module, not a folder"
         );
         return folder::run(args, style, supervisor);
     }
@@ -61,9 +61,9 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     }
     let session = session(supervisor, args.solving.options(), cache)?;
     let wanted = args.input.wanted(&args.solving.only);
-    let behavior = args.behavior.behavior();
+    let apalache = args.apalache.options();
     let request = Request {
-        behavior: behavior.clone(),
+        apalache: apalache.clone(),
         ..report_request(&wanted, &args.solving.options(), style.detail > 1)
     };
     let is_streamed = args.output.reporting.format == ReportFormat::Human && style.detail > 0;
@@ -73,7 +73,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
         is_unconfigured: false,
-        behavior,
+        apalache,
         proofs: &[],
         stream: is_streamed.then_some(&stream),
         known: KnownRuns::default(),
@@ -212,7 +212,7 @@ pub struct ProveSettings<'a> {
     /// Whether the configuration beside a module is left out.
     pub is_unconfigured: bool,
     /// The behaviors that the command line names.
-    pub behavior: Behavior,
+    pub apalache: ApalacheOptions,
     /// The proofs to start from.
     pub proofs: &'a [SavedProof],
     /// Prints results as they are found, if they are wanted before the report.
@@ -248,7 +248,7 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, is_unconfigured, behavior, proofs, stream, steps, known } =
+    let ProveSettings { shards, is_rechecked, is_unconfigured, apalache, proofs, stream, steps, known } =
         settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
@@ -274,7 +274,7 @@ pub fn prove_files(
         let fronts = if *is_unconfigured {
             driver::read_unconfigured(file, wanted, Until::Typed)?
         } else {
-            driver::read_all_with(file, wanted, behavior, Until::Typed)?
+            driver::read_all_with(file, wanted, apalache, Until::Typed)?
         };
         for front in fronts {
             // The proof may be slow, so the result of the model check is printed first.

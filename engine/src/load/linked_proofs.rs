@@ -56,7 +56,7 @@ pub fn link_proofs(loaded: &mut LoadedModule, texts: &dyn SourceProvider) {
         match first_error(&linked) {
             None => *loaded = linked,
             Some(error) => {
-                loaded.diagnostics.push(unused_proofs_warning(module_named(loaded, &name), &source, &error))
+                loaded.diagnostics.push(unused_proofs_warning(module_named(loaded, &name), &source, &error));
             }
         }
     }

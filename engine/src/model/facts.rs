@@ -17,7 +17,7 @@ use lang::resolved::{self, ExprKind, Level};
 use lang::source::Span;
 use lang::typed::{FactKind, Time};
 use vcgen::alpha::Key;
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{Decomposition, FOUND};
 use vcgen::obligation::{DerivedInvariant, Source, TheoremPlan};
 use vcgen::print::source_formula;
 
@@ -51,10 +51,19 @@ impl FactTests {
     /// Why some facts have not been tested.
     pub(super) fn omission(&self) -> Option<String> {
         let names = Vec::from_iter(self.untested.clone());
-        let untested =
-            (!names.is_empty()).then(|| format!("{} could not be tested on the model", listed(&names)));
-        self.error.clone().or(untested)
+        self.error.clone().or_else(|| untested_text(&names))
     }
+}
+
+/// The clause that some facts could not be evaluated, if there are any. The user knows no name of an inferred one.
+pub fn untested_text(names: &[String]) -> Option<String> {
+    let is_inferred = |name: &String| {
+        name.split_once('.').is_some_and(|(group, _)| group.trim_end_matches(char::is_numeric) == FOUND)
+    };
+    let (inferred, written): (Vec<String>, Vec<String>) = names.iter().cloned().partition(is_inferred);
+    let mut parts = Vec::from_iter((!written.is_empty()).then(|| listed(&written)));
+    parts.extend((!inferred.is_empty()).then(|| counted(inferred.len(), "inferred conjunct")));
+    (!parts.is_empty()).then(|| format!("{} could not be tested on the model", parts.join(" and ")))
 }
 
 /// A fact that is false of the configured model.

@@ -98,7 +98,7 @@ impl ModelOutcome {
                 .filter_map(|name| family.configured_value(name))
                 .collect(),
             generalized: family.values.keys().filter(|name| !family.is_model_value(name)).cloned().collect(),
-            kept: family.kept.clone(),
+            kept: model.configuration().assumed.iter().chain(&family.kept).cloned().collect(),
             dropped: family.dropped.clone(),
             assumptions: Vec::new(),
             untested: Vec::new(),

@@ -124,7 +124,8 @@ pub(crate) fn answer_with_model(
     goal: &Expr,
     solving: &Solving<'_>,
 ) -> Option<Outcome> {
-    outcome(program, &implication(program, premises, goal), solving)
+    // Only this effort includes the search for a model of quantified formulas.
+    outcome(program, &Obligation { effort: Effort::Likely, ..implication(program, premises, goal) }, solving)
 }
 
 /// The obligation, with a small budget, that a formula follows from some others.

@@ -82,13 +82,14 @@ impl<'f> FileProofs<'f> {
         let in_proofs = module.proofs.errors.iter().map(|(_, error)| error);
         let in_proofs =
             in_proofs.filter(|error| error.primary.span.file == file && error.code != Code("duplicate-name"));
-        let errors: Vec<Diagnostic> = resolved
+        let mut errors: Vec<Diagnostic> = resolved
             .diagnostics
             .iter()
             .chain(in_proofs)
             .filter(|found| found.severity == Severity::Error)
             .cloned()
             .collect();
+        errors.extend(inner_theorem_errors(&front.ast));
         if !errors.is_empty() {
             return Err(errors);
         }
@@ -114,8 +115,11 @@ impl<'f> FileProofs<'f> {
     pub fn incomplete_theorems(&self) -> Vec<IncompleteTheorem> {
         let proofs = &self.module.proofs;
         let mut theorems: BTreeMap<ClaimId, IncompleteTheorem> = BTreeMap::new();
+        let mut assumptions = BTreeSet::new();
+        add_assumptions(&self.front.ast, &mut assumptions);
         let is_gap = |leaf: &&Leaf| {
             leaf.span.file == self.front.ast.span.file
+                && !assumptions.contains(&leaf.span)
                 && matches!(leaf.kind, LeafKind::Bare | LeafKind::Omitted)
         };
         for leaf in proofs.leaves.iter().filter(is_gap) {
@@ -180,6 +184,21 @@ impl<'f> FileProofs<'f> {
         }
         proofs.leaves.ids().filter(|id| assumptions.contains(&proofs.leaves[*id].span)).collect()
     }
+}
+
+/// An error for each inner module with a theorem. Such a theorem has leaves only in an instance, where it may say less.
+fn inner_theorem_errors(module: &ast::Module) -> Vec<Diagnostic> {
+    let mut errors = Vec::new();
+    for unit in &module.units {
+        let UnitKind::Module(inner) = &unit.kind else { continue };
+        if let Some(theorem) = inner.units.iter().find(|unit| matches!(unit.kind, UnitKind::Theorem(_))) {
+            let message = format!("the theorems of the inner module `{}` cannot be checked", inner.name.text);
+            let error = Diagnostic::error(Code("inner-theorem"), message, theorem.span, "not checked");
+            errors.push(error.help("move the module to a separate file"));
+        }
+        errors.extend(inner_theorem_errors(inner));
+    }
+    errors
 }
 
 /// Adds the name, or else the formula, of each assumption of a module and of the modules nested in it.
@@ -253,7 +272,7 @@ impl Grounds<'_> {
             return None;
         }
         let is_of_module = |it: &ClaimId| *it < id && claims[*it].place == Place::Module;
-        let start = claims.ids().filter(is_of_module).last();
+        let start = claims.ids().rfind(is_of_module);
         self.open_premises.iter().copied().find(|premise| start < Some(*premise) && *premise <= id)
     }
 

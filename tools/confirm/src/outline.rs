@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::Result;
 use engine::attempt::{Attempt, Finding, Solving};
 use engine::driver::{self, Proof, Run, Until};
-use engine::load::LoadedModule;
+use engine::load::{LoadedModule, is_standard_file};
 use engine::resources::StageTimes;
 use engine::search::stored::{Method, Step};
 use engine::select::Selection;
@@ -56,7 +56,7 @@ impl Outline {
 
     /// Leaves out the theorems of standard modules that no other proof needs.
     pub fn retain_used_library(&mut self) {
-        let of_user = self.theorems.iter().filter(|theorem| !theorem.is_standard);
+        let of_user = self.theorems.iter().filter(|theorem| theorem.origin != Origin::Standard);
         let mut pending: Vec<String> = of_user.map(|theorem| theorem.name.clone()).collect();
         let mut needed = BTreeSet::new();
         while let Some(name) = pending.pop() {
@@ -69,6 +69,16 @@ impl Outline {
     }
 }
 
+/// The module that states a theorem.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Origin {
+    #[default]
+    Root,
+    /// One of the user's modules that the root module extends.
+    Extended,
+    Standard,
+}
+
 /// How one theorem was proved.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TheoremOutline {
@@ -76,9 +86,7 @@ pub(crate) struct TheoremOutline {
     /// The name of the proof rule that the prover used, such as `induction`.
     pub(crate) method: String,
     pub(crate) is_temporal: bool,
-    /// Whether the module states it itself, and whether a standard module does.
-    pub(crate) is_root: bool,
-    pub(crate) is_standard: bool,
+    pub(crate) origin: Origin,
     /// The type premises that the report lists for it. If there are none, the kernel must not add any.
     pub(crate) type_premises: Vec<TypePremise>,
     pub(crate) specification: Option<Key>,
@@ -150,9 +158,9 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
         let confirmed = run.confirmed_by_construction();
         for theorem in &mut root_outline.theorems {
             let plan = decomposition.tree.theorems.iter().find(|plan| plan.name == theorem.name);
-            theorem.is_standard = plan.is_some_and(|plan| {
-                engine::load::is_standard_file(&front.library, plan.span.file) && !plan.root
-            });
+            if plan.is_some_and(|plan| !plan.root && is_standard_file(&front.library, plan.span.file)) {
+                theorem.origin = Origin::Standard;
+            }
             theorem.needs_repetition = !theorem.untyped.is_empty() && !confirmed.contains_key(&theorem.name);
         }
     }
@@ -304,8 +312,7 @@ impl Reader<'_> {
             core
         };
         TheoremOutline {
-            is_root: plan.root,
-            is_standard: false,
+            origin: if plan.root { Origin::Root } else { Origin::Extended },
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
             is_temporal: self.is_temporal(statement),

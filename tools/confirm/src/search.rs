@@ -15,7 +15,7 @@ use vcgen::decompose::BY_STEPS;
 
 use crate::advisor::{Portfolio, Repetition};
 use crate::cores::Cores;
-use crate::outline::{Outline, TheoremOutline};
+use crate::outline::{Origin, Outline, TheoremOutline};
 use crate::triggers::Selective;
 
 /// Finds a certificate for the module of the last outline, and returns it with the kernel's report on it.
@@ -145,8 +145,9 @@ impl Search<'_, '_> {
         let mut theorems: Vec<&TheoremOutline> =
             outline.theorems.iter().filter(|it| !it.method.starts_with(BY_STEPS)).collect();
         let is_extended = |theorem: &TheoremOutline| {
-            let uses_it = |other: &TheoremOutline| !other.is_root && other.uses.contains(&theorem.name);
-            !theorem.is_root || outline.theorems.iter().any(uses_it)
+            let uses_it =
+                |other: &TheoremOutline| other.origin != Origin::Root && other.uses.contains(&theorem.name);
+            theorem.origin != Origin::Root || outline.theorems.iter().any(uses_it)
         };
         theorems.sort_by_key(|it| {
             (
@@ -163,7 +164,7 @@ impl Search<'_, '_> {
             }
             // Without a theorem that the prover used, many goals would exhaust the whole portfolio.
             let is_brief = !theorem.uses.is_disjoint(&unconfirmed);
-            let later_facts = (!theorem.is_root).then_some(&outline.own_facts);
+            let later_facts = (theorem.origin != Origin::Root).then_some(&outline.own_facts);
             let portfolio = Portfolio {
                 cores: &theorem.cores,
                 witnesses: &theorem.witnesses,

@@ -60,8 +60,8 @@ pub struct Request {
     pub include: Vec<PathBuf>,
     /// State predicates to prove as invariants (`--invariant`).
     pub invariants: Vec<String>,
-    /// The behaviors that `--init`, `--next` and `--cinit` name.
-    pub behavior: engine::configuration::Behavior,
+    /// The definitions that `--init`, `--next`, `--cinit` and `--inv` name.
+    pub apalache: engine::configuration::ApalacheOptions,
     /// The configuration that `--config` names.
     pub config: Option<PathBuf>,
     /// Globs that select the obligations to prove; empty selects all.
@@ -99,7 +99,7 @@ impl Request {
         if let Some(config) = &self.config {
             let _ = write!(command, " --config {}", shell_quote(&config.display().to_string()));
         }
-        for word in self.behavior.arguments() {
+        for word in self.apalache.arguments() {
             let _ = write!(command, " {word}");
         }
         for invariant in &self.invariants {

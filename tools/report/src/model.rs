@@ -116,7 +116,14 @@ impl Family {
     fn without_wider(run: &Run) -> Self {
         // The scope and the conditions are those of the configured module, in which such a theorem may be false.
         if crate::steps::is_as_written(run) {
-            return Self { remark: Some("for the module that their proofs are about"), ..Self::default() };
+            let model = run.front.model.as_ref();
+            let assumed = Vec::from_iter(model.and_then(|model| model.configuration().assumed.clone()));
+            return Self {
+                remark: Some("for the module that their proofs are about"),
+                conditions: assumed.iter().map(|predicate| format!("with `{predicate}`")).collect(),
+                assumed,
+                ..Self::default()
+            };
         }
         let scope = Scopes::of(run).and_then(|scopes| scopes.of_module());
         let Some(outcome) = &run.model else { return Self { scope, ..Self::default() } };
@@ -201,7 +208,7 @@ pub fn proved_suffix(run: &Run) -> String {
 
 /// The line that names the facts that could not be evaluated on the model, if there are any.
 pub fn untested_line(names: &[String]) -> Option<String> {
-    (!names.is_empty()).then(|| format!("note: {} could not be tested on the model\n", listed(names)))
+    engine::model::facts::untested_text(names).map(|text| format!("note: {text}\n"))
 }
 
 /// A note that names the family of models that the proofs cover, for formats that consist of diagnostics.

@@ -617,6 +617,10 @@ fn next_step(run: &Run, request: &Request, (idx, priority): (ObligationIdx, Prio
         Priority::OutsideModel => {
             format!("exclude the trace with an `ASSUME`, or weaken the property, then `{}`", command(""))
         }
+        // Only `prove` has these options.
+        Priority::Counterexample | Priority::Undecided if !request.apalache.arguments().is_empty() => {
+            format!("add the missing conjuncts to the invariant, then `{}`", command(""))
+        }
         Priority::Counterexample | Priority::Undecided if has_inferred && request.invariants.is_empty() => {
             format!("`{} 'CONJUNCT'...` judges conjuncts of your own within seconds", command("try "))
         }

@@ -47,6 +47,7 @@ pub(super) fn check(
     // The specification may be among the definitions that have no sorts.
     if specification::main_spec(module).is_none()
         && let Ok(checked) = configured::check(untyped.clone(), request)?
+        && checked.model.task().behavior.is_some()
     {
         return Ok(Ok(checked));
     }
@@ -153,8 +154,8 @@ pub(super) fn check_instance(
         let values = if annotated.is_empty() {
             state.iter().map(|value| report::itf::value(module, converter.names(), value)).collect()
         } else {
-            let named = module.variables.iter().zip(&step.state);
-            named.map(|(variable, value)| annotated.write(&variable.name, value)).collect()
+            let variables = module.variables.iter().zip(&step.state);
+            variables.map(|(variable, value)| annotated.write(&variable.name, value)).collect()
         };
         checked.sorted_itf.insert(step.state.clone(), values);
     }
