@@ -46,7 +46,7 @@ pub fn is_cut_off(reason: &UnknownReason) -> bool {
 /// The start of the note that says why inference has stopped.
 pub const INFERENCE: &str = "inference ";
 /// The start of the note that says where the kernel's search has stopped.
-pub const OPEN_STEPS: &str = "a proof without well-definedness stops at these steps:";
+pub const OPEN_STEPS: &str = "the kernel's search for a proof stops at these steps:";
 
 /// The result of a search.
 pub(crate) struct Conclusion {

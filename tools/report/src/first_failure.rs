@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use engine::driver::Run;
 use engine::search::{INFERENCE, OPEN_STEPS};
 use engine::verdict::TheoremStatus;
+use indexmap::IndexMap;
 use lang::diag::{Diagnostic, Severity};
 use lang::pluscal::Origins;
 use lang::source::SourceMap;
@@ -26,7 +27,7 @@ pub(crate) fn applies(run: &Run, request: &Request) -> bool {
     is_open && request.options.may_infer && run.model.as_ref().is_some_and(|outcome| !outcome.is_violated())
 }
 
-/// Writes the most important finding, a line for each other problem of the model, and the end of inference. Returns
+/// Writes the most important finding, a line for each other kind of problem, and the end of inference. Returns
 /// that finding.
 pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Finding> {
     let mut findings = detailed_findings(run, request);
@@ -40,30 +41,43 @@ pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Fi
     }
 
     let is_of_model = |it: &Finding| it.obligation.is_none() && it.priority != Priority::Consequence;
-    for Finding { diagnostic, .. } in findings.extract_if(.., |it| is_of_model(it)) {
-        write_headline(out, &diagnostic);
-    }
+    let of_model: Vec<Diagnostic> =
+        findings.extract_if(.., |it| is_of_model(it)).map(|it| it.diagnostic).collect();
+    write_headlines(out, &of_model);
     if !findings.is_empty() {
         let _ = writeln!(out, "`-v` shows {}", engine::wording::counted(findings.len(), "more finding"));
     }
 
     let notes = run.front.decomposition.iter().flat_map(|it| &it.tree.notes);
-    out.extend(
-        notes
-            .filter(|note| note.starts_with(INFERENCE) || note.starts_with(OPEN_STEPS))
-            .map(|note| format!("{note}\n")),
-    );
+    let of_inference = notes.clone().filter(|note| note.starts_with(INFERENCE));
+    // Each family of models has a list of open steps, and the first is that of the configured one.
+    let open_steps = notes.filter(|note| note.starts_with(OPEN_STEPS)).take(1);
+    out.extend(of_inference.chain(open_steps).map(|note| format!("{note}\n")));
     first
 }
 
-/// Writes the first line of a diagnostic, and its help if that is all that a reader needs.
-pub(crate) fn write_headline(out: &mut String, diagnostic: &Diagnostic) {
+/// Writes the headline of the first diagnostic with each code, and the number of the others.
+pub(crate) fn write_headlines(out: &mut String, diagnostics: &[Diagnostic]) {
+    let mut by_code: IndexMap<&str, Vec<&Diagnostic>> = IndexMap::new();
+    for diagnostic in diagnostics {
+        by_code.entry(diagnostic.code.0).or_default().push(diagnostic);
+    }
+    for group in by_code.values() {
+        write_headline(out, group[0]);
+        if group.len() > 1 {
+            let _ = write!(out, " (`-v` shows {} more)", group.len() - 1);
+        }
+        out.push('\n');
+    }
+}
+
+/// Writes the first line of a diagnostic without its end, and its help if that is all that a reader needs.
+fn write_headline(out: &mut String, diagnostic: &Diagnostic) {
     let severity = crate::findings::severity_name(diagnostic.severity);
     let _ = write!(out, "{severity}[{}]: {}", diagnostic.code.0, diagnostic.message);
     out.extend(
         diagnostic.help.iter().filter(|_| diagnostic.code.0 == "outside-model").flat_map(|help| ["; ", help]),
     );
-    out.push('\n');
 }
 
 fn write_finding(
@@ -75,7 +89,7 @@ fn write_finding(
     let (span, file) = (diagnostic.primary.span, &sources.files[diagnostic.primary.span.file]);
     let (line, column) = sources.line_col(Origins::new(span.file, &file.text).find(span).unwrap_or(span));
     let text = file.text.lines().nth(line - 1).unwrap_or_default().trim();
-    let _ = writeln!(out, "  {}:{line}:{column}: {text}", file.name);
+    let _ = writeln!(out, "\n  {}:{line}:{column}: {text}", file.name);
 
     let states = counterexample.iter().flat_map(|it| it.to_brief_lines(MAX_EVALUATION));
     let notes = diagnostic.notes.iter().flat_map(|note| note.lines()).map(str::to_owned);

@@ -74,9 +74,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
         let (brief, full): (Vec<Diagnostic>, Vec<Diagnostic>) =
             run.front.diagnostics.iter().cloned().partition(|it| is_short && it.severity != Severity::Error);
         out.push_str(&module_diagnostics(&run.front, &full, style));
-        for diagnostic in &brief {
-            first_failure::write_headline(&mut out, diagnostic);
-        }
+        first_failure::write_headlines(&mut out, &brief);
 
         if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
             let _ = writeln!(out, "{}: module {}\n", run.front.file.display(), run.front.ast.name.text);
@@ -89,9 +87,12 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
             }
             out.push('\n');
 
-            let first = if is_short {
-                let first = first_failure::write(&mut out, run, request);
-                first.and_then(|it| Some((it.obligation?, it.priority)))
+            let next = if is_short {
+                first_failure::write(&mut out, run, request).and_then(|first| match first.obligation {
+                    Some(obligation) => next_step(run, request, (obligation, first.priority)),
+                    None if first.diagnostic.code.0 == "not-inductive" => conjuncts_step(run, request),
+                    None => None,
+                })
             } else {
                 let Digest { full, n_others, first } = select_findings(run, request, style.detail > 1);
                 out.push_str(&module_diagnostics(&run.front, &full, style));
@@ -100,11 +101,9 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
                 }
                 write_totals(&mut out, run, proof, decomposition, style);
                 write_unproved(&mut out, run);
-                first
+                first.and_then(|first| next_step(run, request, first))
             };
-            out.extend(
-                first.and_then(|first| next_step(run, request, first)).map(|it| format!("next: {it}\n")),
-            );
+            out.extend(next.map(|it| format!("next: {it}\n")));
         } else if let Some(outcome) = &run.model {
             out.push_str(&module_diagnostics(&run.front, &outcome.diagnostics, style));
             out.push_str(&crate::rows::of_model_check(run));
@@ -617,12 +616,11 @@ fn next_step(run: &Run, request: &Request, (idx, priority): (ObligationIdx, Prio
         Priority::OutsideModel => {
             format!("exclude the trace with an `ASSUME`, or weaken the property, then `{}`", command(""))
         }
-        // Only `prove` has these options.
-        Priority::Counterexample | Priority::Undecided if !request.apalache.arguments().is_empty() => {
-            format!("add the missing conjuncts to the invariant, then `{}`", command(""))
-        }
-        Priority::Counterexample | Priority::Undecided if has_inferred && request.invariants.is_empty() => {
-            format!("`{} 'CONJUNCT'...` judges conjuncts of your own within seconds", command("try "))
+        Priority::Counterexample | Priority::Undecided
+            if !request.apalache.arguments().is_empty()
+                || (has_inferred && request.invariants.is_empty()) =>
+        {
+            conjuncts_step(run, request)?
         }
         Priority::Counterexample if is_induction => {
             format!("`{}` searches for the missing conjuncts", command("infer "))
@@ -636,6 +634,17 @@ fn next_step(run: &Run, request: &Request, (idx, priority): (ObligationIdx, Prio
             return None;
         }
     })
+}
+
+/// The command with which the user can supply the conjuncts that an invariant lacks.
+fn conjuncts_step(run: &Run, request: &Request) -> Option<String> {
+    let command = |prefix: &str| request.command(prefix, &run.front.file);
+    // `try` has neither these options nor `--invariant`.
+    if !request.apalache.arguments().is_empty() {
+        return Some(format!("add the missing conjuncts to the invariant, then `{}`", command("")));
+    }
+    let text = format!("`{} 'CONJUNCT'...` judges conjuncts of your own within seconds", command("try "));
+    request.invariants.is_empty().then_some(text)
 }
 
 fn write_recheck(out: &mut String, rechecked: &RecheckResults, style: Style) {
