@@ -110,6 +110,16 @@ fn an_action_invariant_is_about_the_action_of_the_specification() {
 }
 
 #[test]
+fn an_action_invariant_is_about_the_specification_that_replaces_another() {
+    let specifications = "Strict == Start /\\ [][Up]_x\nLax == Start /\\ [][Idle]_x\n====";
+    let config = "SPECIFICATION Strict CONSTANTS N = 2 Strict <- Lax CHECK_DEADLOCK FALSE";
+    let folder =
+        project("replaced", &[("M.tla", &COUNTER.replace("====", specifications)), ("M.cfg", config)]);
+    let (code, text) = run_in(&folder, &["M.tla", "--no-kernel", "--inv", "Grows"]);
+    assert_eq!(code, 1, "{text}");
+}
+
+#[test]
 fn a_theorem_may_use_the_predicate_of_the_constants_and_the_report_names_it() {
     let folder = project("theorem", &[("M.tla", &COUNTER.replace("====", "THEOREM Large == N >= 1\n===="))]);
     let (code, text) = run_in(&folder, &["M.tla", "-q", "--no-kernel", "--cinit", "Positive"]);

@@ -30,6 +30,8 @@ pub(crate) struct SideEffects {
     pub(crate) uses_files: bool,
     /// Whether a formula other than a constraint reads the level, which depends on the order of the search.
     pub(crate) reads_level: bool,
+    /// Whether a constraint reads it. Only a breadth-first search reaches each state at its least level.
+    pub(crate) limits_level: bool,
     /// What makes the result depend on how the states are divided among threads.
     pub(crate) depends_on_threads: Option<Span>,
     /// A write in an invariant or a view. Two threads may evaluate those for the same state.
@@ -89,6 +91,7 @@ impl SideEffects {
             reads_statistics: all.reads_statistics,
             uses_files: all.file.is_some(),
             reads_level: uses_of(&[next, invariants, action_properties]).reads_level,
+            limits_level: uses_of(&[constraints, action_constraints]).reads_level,
             depends_on_threads: deciding.or(all.file).or(first_changing(&afterwards.read)),
             needs_one_thread: of_new_states.written.first().map(|it| it.span).or(of_new_states.file),
             needs_closures: all.file.or(first_changing(&all.read_outside_statements)),
@@ -176,7 +179,8 @@ impl Uses {
         inner.visit(graph, heap, id, true);
 
         self.written.extend(inner.written);
-        if inner.has_output {
+        // What is printed or asserted is a result too.
+        if inner.has_output || graph[id].is_observable {
             self.read.extend(inner.read);
         }
         self.of_all_threads = self.of_all_threads.or(inner.of_all_threads);

@@ -66,6 +66,11 @@ Shared == Len(TLCGet("all")[1]) = 3"#;
 fn a_register_that_decides_a_formula_takes_one_thread_unless_races_are_allowed() {
     let rows = [
         (r"Next == \E i \in 1..3 : Step(i) /\ Count /\ TLCGet(1) < 5000", "", true),
+        (
+            r#"Next == \E i \in 1..3 : Step(i) /\ TLCSet(1, IF TLCGet(1) < 50000 THEN TLCGet(1) + 1 ELSE Assert(FALSE, "many"))"#,
+            "",
+            false,
+        ),
         (r"Next == \E i \in 1..3 : Step(i) /\ Count  Post == TLCGet(1) = 22800", "POSTCONDITION Post", false),
     ];
     for (definitions, config, needs_closures) in rows {

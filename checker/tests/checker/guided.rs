@@ -92,3 +92,17 @@ fn random_systems_keep_their_verdicts_and_counts() {
         check(&grid(12, r"Next == \E i \in 1..3 : Step(i)", ""), &searching(Traversal::Guided, usize::MAX));
     assert!(matches!(report.outcome, Outcome::Complete) && report.n_states == 1728);
 }
+
+#[test]
+fn a_constraint_on_the_level_hides_no_violation() {
+    let body = r#"EXTENDS Integers, TLC
+VARIABLE x
+Init == x = 0
+Next == (x = 0 /\ x' \in {1, 2}) \/ (x = 1 /\ x' = 4) \/ (x \in 2..8 /\ x' = x + 1)
+Shallow == TLCGet("level") <= 4
+Avoids == x # 6"#;
+    let config = "INIT Init NEXT Next INVARIANT Avoids CONSTRAINT Shallow CHECK_DEADLOCK FALSE";
+    let model = compile(body, config, &[], Settings::default());
+    let report = check(&model, &searching(Traversal::Guided, 1000));
+    assert!(matches!(report.outcome, Outcome::Violation(_)), "{report:?}");
+}

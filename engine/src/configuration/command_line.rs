@@ -75,7 +75,12 @@ pub(crate) fn configure(
 
     let mut has_model = options.names_behaviors() || options.constants.is_some();
     if !options.invariants.is_empty() {
-        let resolution = resolve::Options { purpose: Purpose::ModelChecking, ..resolve::Options::default() };
+        // The configuration may replace the specification, or a part of it.
+        let resolution = resolve::Options {
+            purpose: Purpose::ModelChecking,
+            bindings: &config.bindings,
+            ..resolve::Options::default()
+        };
         let module =
             resolve::resolve_with(&loaded.root, &loaded.library, UnparsedNames::default(), &resolution).value;
         replace_properties(loaded, &module, &options.invariants, &mut config);
