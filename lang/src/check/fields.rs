@@ -227,30 +227,37 @@ impl Infer<'_> {
     /// The versions of an ambiguous field of a constant are exempt, since the defaults exist to choose among
     /// them.
     fn rigid_sorts(&self) -> IndexSet<SortVar> {
+        let plain = self.constant_leaves(Store::leaves_outside_records);
+        let mut rigid = self.constant_leaves(Store::leaves);
+        if rigid.is_subset(&plain) {
+            return rigid;
+        }
+
         let mut versions: IndexSet<SortVar> = IndexSet::new();
         for (class, name) in self.ambiguous_fields() {
             for (version, _) in self.store.versions(class, &name, &[]) {
                 self.store.leaves(version, &mut versions);
             }
         }
-        let plain = self.constant_leaves(Store::leaves_outside_records);
-        let mut rigid = self.constant_leaves(Store::leaves);
         rigid.retain(|leaf| plain.contains(leaf) || !versions.contains(leaf));
         rigid
     }
 
     /// The fields that have more than one sort in their record class.
     fn ambiguous_fields(&self) -> Vec<(ClassId, String)> {
-        let mut found: IndexMap<(ClassId, &str), (SortVar, bool)> = IndexMap::new();
-        for class in self.store.class_ids() {
+        let mut found = Vec::new();
+        // A shape has each field once, and most classes have one shape.
+        for class in self.store.class_ids().filter(|class| self.store.shapes(*class).len() > 1) {
+            let mut fields: IndexMap<&str, (SortVar, bool)> = IndexMap::new();
             for (name, sort) in self.store.shapes(class).iter().flat_map(|shape| &shape.fields) {
                 let root = self.store.root(*sort);
-                let (first, is_ambiguous) = found.entry((class, name.text.as_str())).or_insert((root, false));
+                let (first, is_ambiguous) = fields.entry(name.text.as_str()).or_insert((root, false));
                 *is_ambiguous |= *first != root;
             }
+            let ambiguous = fields.into_iter().filter(|(_, (_, is_ambiguous))| *is_ambiguous);
+            found.extend(ambiguous.map(|(name, _)| (class, name.to_owned())));
         }
-        let ambiguous = found.into_iter().filter(|(_, (_, is_ambiguous))| *is_ambiguous);
-        ambiguous.map(|((class, name), _)| (class, name.to_owned())).collect()
+        found
     }
 
     /// If all known versions of a field have the same sort, unifies the partly unknown versions with it.
