@@ -190,6 +190,24 @@ fn diagnostics_follow_edits() {
 }
 
 #[test]
+fn only_an_invalid_module_or_a_false_claim_gets_an_error() {
+    const ERROR: u8 = 1;
+    const WARNING: u8 = 2;
+    let header = COUNTER.lines().next().unwrap();
+    for (body, code, severity) in [
+        ("THEOREM y = 1", "unknown-name", ERROR),
+        ("VARIABLE x\nTHEOREM x = 0 /\\ [][x' = 1]_x => [](x = 0)", "violated", ERROR),
+        ("LEMMA \\A n \\in Nat : n > 1", "not-implied", ERROR),
+        ("VARIABLE x\nTHEOREM (\\EE y : [](x = y)) => [](x = x)", "unsupported-construct", WARNING),
+    ] {
+        let mut editor = Editor::open(&format!("{header}\nEXTENDS Integers\n{body}\n====\n"));
+        let published = editor.wait_for(PUBLISH, |found| codes(found).contains(&code));
+        let position = codes(&published).iter().position(|it| *it == code).unwrap();
+        assert_eq!(published["diagnostics"][position]["severity"], severity, "{code}");
+    }
+}
+
+#[test]
 fn each_written_step_is_marked() {
     let proof = "LEMMA 1 < 2\n<1>1. 2 < 1 OBVIOUS\n<1> QED OBVIOUS\n====\n";
     let header = COUNTER.lines().next().unwrap();

@@ -6,12 +6,55 @@ use engine::driver::Front;
 use gen_lsp_types::{Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Location, Message};
 use lang::diag::{self, Severity};
 use lang::source::{FileId, SourceMap, Span};
+use report::Request;
+use report::findings::{Finding, Priority};
 
 use crate::documents::Documents;
 use crate::positions::range;
 
 /// The `source` field of every diagnostic.
 const SOURCE: &str = "paxprove";
+
+/// The codes which say that the prover does not support or cannot prove something. The module may be valid and its
+/// theorems true, so the editor shows a warning.
+const LIMITS_OF_THE_PROVER: [&str; 24] = [
+    "assumed",
+    "assumed-goal",
+    "borrowed-sort",
+    "false-assumption",
+    "infinite-sort",
+    "inner-theorem",
+    "missing-assumption",
+    "no-liveness-proof",
+    "no-measure",
+    "no-next-value",
+    "no-proof-rule",
+    "no-value",
+    "not-implied",
+    "not-inductive",
+    "not-initial",
+    "not-simulated",
+    "not-terminating",
+    "sort-mismatch",
+    "unknown-field",
+    "unproved-fact",
+    "unproved-step",
+    "unsupported-construct",
+    "unsupported-specification",
+    "unsupported-theorem",
+];
+
+/// Converts a finding of a proof. One that shows a theorem to be false is an error, whatever its code.
+pub(crate) fn finding(front: &Front, documents: &Documents, found: Finding) -> Diagnostic {
+    let is_false = found.priority == Priority::Refutation && found.diagnostic.severity == Severity::Error;
+    // Show counterexamples in full, because an editor has no way to request more detail.
+    let whole = Request { show_all: true, ..Request::default() };
+    let mut converted = diagnostic(front, documents, &found.flatten(&whole).diagnostic);
+    if is_false {
+        converted.severity = Some(DiagnosticSeverity::Error);
+    }
+    converted
+}
 
 /// Converts a diagnostic for display in the root module. One that belongs to another module is shown at the
 /// root module's name.
@@ -44,6 +87,7 @@ pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Dia
     Diagnostic {
         range: range(sources, at),
         severity: Some(match found.severity {
+            Severity::Error if LIMITS_OF_THE_PROVER.contains(&found.code.0) => DiagnosticSeverity::Warning,
             Severity::Error => DiagnosticSeverity::Error,
             Severity::Warning => DiagnosticSeverity::Warning,
             Severity::Note => DiagnosticSeverity::Information,
@@ -66,4 +110,16 @@ pub(crate) fn location(sources: &SourceMap, documents: &Documents, span: Span) -
 fn file(sources: &SourceMap, id: FileId) -> Option<&Path> {
     let path = Path::new(&sources.files[id].name);
     path.is_absolute().then_some(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_limit_of_the_prover_is_a_known_code() {
+        for code in LIMITS_OF_THE_PROVER {
+            assert!(engine::stdlib::error_page(code).is_some(), "{code}");
+        }
+    }
 }

@@ -21,7 +21,7 @@ use report::{Request, findings};
 use serde::{Deserialize, Serialize};
 
 use crate::documents::Documents;
-use crate::findings::diagnostic;
+use crate::findings::{diagnostic, finding};
 use crate::marks::{self, Mark};
 
 /// Progress is reported once per this many verification conditions.
@@ -176,17 +176,12 @@ impl ProofJob {
             answers.finish_run();
         }
         let new_diagnostics = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
-        // Show counterexamples in full, because an editor has no way to request more detail.
-        let whole = Request { show_all: true, ..Request::default() };
+        let others = new_diagnostics.chain(added_notes(&run));
+        let others = others.map(|found| diagnostic(&run.front, &self.documents, &found));
         let found = findings::detailed_findings(&run, &Request::default()).into_iter();
-        let found = new_diagnostics
-            .chain(added_notes(&run))
-            .chain(found.map(|finding| finding.flatten(&whole).diagnostic));
+        let found = found.map(|it| finding(&run.front, &self.documents, it));
         Ok(ProofResult {
-            diagnostics: found
-                .map(|found| diagnostic(&run.front, &self.documents, &found))
-                .chain(of_conjuncts)
-                .collect(),
+            diagnostics: others.chain(found).chain(of_conjuncts).collect(),
             marks: [marks::marks(&run), conjunct_marks].concat(),
             conclusion: report::text::verdict_line(&run, engine::driver::exit(&run)),
         })
