@@ -308,6 +308,13 @@ impl Model {
             && effects.depends_on_threads.or(effects.needs_one_thread).is_none()
     }
 
+    /// Whether a formula reads `TLCGet("level")`. Only a breadth-first search reaches each state at its least level,
+    /// so another search may miss states.
+    pub fn depends_on_level(&self) -> bool {
+        let effects = &self.source.side_effects;
+        effects.limits_level || effects.reads_level
+    }
+
     /// The liveness properties, if there are any and they could be compiled.
     pub(crate) fn liveness(&self) -> Option<&Liveness> {
         self.liveness.as_ref().ok().filter(|liveness| !liveness.properties.is_empty())

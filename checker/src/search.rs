@@ -120,10 +120,9 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
             .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     };
 
-    let effects = &model.source.side_effects;
     if options.traversal == Traversal::Guided
         && matches!(report.outcome, Outcome::Complete)
-        && (effects.limits_level || effects.reads_level)
+        && model.depends_on_level()
     {
         // It may have reached a state by a longer path, and so have missed what follows that at a lower level.
         drop(disk);

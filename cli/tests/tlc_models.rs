@@ -139,6 +139,16 @@ fn the_options_that_change_a_result_are_honored() {
 }
 
 #[test]
+fn a_depth_first_search_does_not_claim_all_states_below_a_level() {
+    let body = r#"VARIABLE x
+Spec == x = 0 /\ [][x' \in {x + 1, x + 2}]_x
+Near == TLCGet("level") < 5"#;
+    let folder = model("depth-first-level", body, "CONSTRAINT Near");
+    expect(&folder, "model-check M --depth-first", 0, "a breadth-first search may reach more");
+    expect(&folder, "model-check M", 0, "NOTHING VIOLATED in any of");
+}
+
+#[test]
 fn a_depth_first_search_finds_the_same_states_and_lassos() {
     let body = r"VARIABLE x
 Next == \E step \in {3, 6} : x' = (x + step) % 600

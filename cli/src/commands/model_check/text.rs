@@ -192,6 +192,12 @@ fn verdict(summary: &Summary<'_>) -> String {
         (Outcome::Complete, _) if args.walks.is_some() => {
             format!("NOTHING VIOLATED in {seen} of random walks")
         }
+        (Outcome::Complete, _) if args.depth_first && checked.model.depends_on_level() => {
+            format!(
+                "NOTHING VIOLATED in {seen} of a depth-first search; the model reads the level, so a breadth-first \
+                 search may reach more"
+            )
+        }
         (Outcome::Complete, _) if checked.report.may_hide_loops => {
             format!(
                 "NOTHING VIOLATED in any of {seen} of this instance; a constraint may hide a liveness violation"
