@@ -147,6 +147,14 @@ fn a_checkpoint_is_resumed() {
 }
 
 #[test]
+fn a_checkpoint_is_resumed_although_its_standard_modules_have_changed() {
+    for release in &RELEASES[3..] {
+        let report = resume(release, "imports.states", "specs/Imports.tla");
+        assert!(report.contains("3600 distinct states, 10800 transitions"), "{report}");
+    }
+}
+
+#[test]
 fn a_checkpoint_that_counts_fewer_actions_is_resumed() {
     let report = resume("792cc153", "around.states", "specs/Around.tla");
     assert!(report.contains("3600 distinct states, 10800 transitions"), "{report}");

@@ -3,11 +3,23 @@
 use include_dir::{Dir, include_dir};
 
 static MODULES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../stdlib");
+/// For each release in [`EARLIER_RELEASES`], a folder with the modules that the next release has changed.
+static EARLIER_MODULES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/earlier-stdlib");
 static ERRORS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../docs/errors");
+
+/// The releases whose checkpoints are tied to the texts of their standard modules, oldest first.
+const EARLIER_RELEASES: [&str; 2] = ["0.2.0", "0.3.0"];
 
 /// The source of a standard module, by name.
 pub fn module(name: &str) -> Option<&'static str> {
     MODULES.get_file(format!("{name}.pax"))?.contents_utf8()
+}
+
+/// The source of a standard module as an earlier release had it.
+pub fn module_of_release(release: &str, name: &str) -> Option<&'static str> {
+    let mut releases = EARLIER_RELEASES.iter().skip_while(|it| **it != release);
+    let changed = releases.find_map(|it| EARLIER_MODULES.get_file(format!("{it}/{name}.pax")));
+    changed.map_or_else(|| module(name), |file| file.contents_utf8())
 }
 
 /// The page that explains a diagnostic code.

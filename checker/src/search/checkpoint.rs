@@ -27,6 +27,7 @@ use crate::registers::{Exported, Registers};
 
 /// Each thread packs this many parcels before they are written.
 const PARCELS_PER_THREAD: usize = 4;
+const OTHER_SYMBOLS: &str = "the checkpoint is of a model with other strings or model values";
 
 #[derive(Serialize, Deserialize)]
 struct Header {
@@ -165,7 +166,7 @@ impl Search<'_> {
 
     fn restore_header(&mut self, header: Header, supplement: Option<Supplement>) -> io::Result<()> {
         if header.symbols != symbols(&self.workers[0]) {
-            return Err(io::Error::other("the checkpoint is of a model with other strings or model values"));
+            return Err(io::Error::other(OTHER_SYMBOLS));
         }
         let supplement = supplement.unwrap_or_else(|| Supplement::implied_by(&header));
         self.workers[0].m.heap.reseed(supplement.fingerprint_seed);

@@ -9,6 +9,7 @@ mod configured;
 mod dump;
 mod export;
 mod huge_pages;
+mod identity;
 mod instance;
 pub(crate) mod json;
 mod liveness;

@@ -8,7 +8,7 @@ use std::io::{self, Read};
 
 use lang::source::Span;
 
-use super::{Header, read_record, read_value};
+use super::{Header, OTHER_SYMBOLS, read_record, read_value};
 use crate::heap::{Arena, Heap};
 use crate::liveness::StateGraph;
 use crate::search::ledger::Totals;
@@ -45,6 +45,11 @@ impl Search<'_> {
         let FirstHeader { symbols, n_states, mut totals, graph, parcels, witnessed, registers, bounded } =
             postcard::from_bytes(header).map_err(io::Error::other)?;
         totals.passed.iter_mut().for_each(|it| widen(&mut it.parent));
+
+        // The standard modules have gained some strings since. If those come last, all others keep their ids.
+        let current = super::symbols(&self.workers[0]);
+        let new_strings = current.strip_prefix(&*symbols).unwrap_or_default().to_vec();
+        let symbols = [&symbols[..], &new_strings].concat();
         self.restore_header(
             Header { symbols, depths: None, n_states, totals, witnessed, registers, bounded },
             None,
@@ -61,12 +66,19 @@ impl Search<'_> {
             widen(&mut block.first_parent);
             self.restore_origins([block]);
         }
-        self.restore_parcels(parcels.len(), input)
+        self.restore_parcels(parcels.len(), &new_strings, input)
     }
 
     /// A parcel has the number of its chunks, each chunk after its four figures, and the arena. The chunks of
     /// different parcels are interleaved.
-    fn restore_parcels(&mut self, n_parcels: usize, input: &mut dyn Read) -> io::Result<()> {
+    ///
+    /// No state may have computed one of the `new_strings`, because that string would then have two ids.
+    fn restore_parcels(
+        &mut self,
+        n_parcels: usize,
+        new_strings: &[String],
+        input: &mut dyn Read,
+    ) -> io::Result<()> {
         let mut stored = Vec::new();
         for _ in 0..n_parcels {
             let words = words_of(&read_record(input)?);
@@ -81,6 +93,9 @@ impl Search<'_> {
             for (numbers, level, mut ids) in chunks {
                 let mut own = Heap::new(self.model.heap.symbols.clone());
                 own.adopt(&arena, &mut ids);
+                if own.computed_strings().iter().any(|it| new_strings.contains(it)) {
+                    return Err(io::Error::other(OTHER_SYMBOLS));
+                }
                 stored.push((
                     numbers,
                     level,
