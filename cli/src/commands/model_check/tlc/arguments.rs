@@ -196,7 +196,8 @@ impl<'w> Reader<'w> {
     }
 
     fn codes(&mut self, option: &str) -> Result<Vec<u16>> {
-        let codes = self.value(option)?.split(',').map(|it| it.trim().parse()).collect::<Result<_, _>>();
+        let codes =
+            self.value(option)?.split(',').map(|it| it.trim().parse::<u16>()).collect::<Result<_, _>>();
         codes.with_context(|| format!("{option} needs codes of messages, as in 2200,2185"))
     }
 
