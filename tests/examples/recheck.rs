@@ -48,13 +48,16 @@ fn check_spec(name: &str, path: &Path) {
     let (n_confirmed, n_closed) = rechecked.closed_counts();
     assert_eq!(disagreements(&rechecked), "");
     let is_small = ["ado", "atomic_calls", "consensus", "consensus_decides", "voting"].contains(&name);
-    assert!(n_closed > if is_small { 8 } else { 100 }, "only {n_closed} obligations are closed");
+    // Decomposition has little to do for a spec with written proofs.
+    let n_least = if is_small || name == "multipaxos_steps" { 8 } else { 100 };
+    assert!(n_closed > n_least, "only {n_closed} obligations are closed");
     // Obligations that depend on cardinalities or sequence lengths may remain unconfirmed, because the
     // solver receives only some of their axioms.
     let n_allowed = match name {
         "consensus" | "consensus_decides" => 2,
         "ado" => 7,
         "ado_calls" => 8,
+        "replicated_calls" => 19,
         _ => 0,
     };
     assert!(n_closed - n_confirmed <= n_allowed, "{n_confirmed} of {n_closed} are confirmed");
