@@ -1,4 +1,4 @@
-//! The proof search: runs the [schedule] on one `Pool` of goals and derivations.
+//! The proof search: runs the `schedule` on one `Pool` of goals and derivations.
 //!
 //! A *goal* is a theorem, and a *derivation* is one attempt at it, or at auxiliary invariants. A *step* of the schedule
 //! has a share of the work, and usually a *task* for each goal. A task either gives the solver more effort for a

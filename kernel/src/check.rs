@@ -139,7 +139,7 @@ pub struct Checker<'a> {
     n_goals: usize,
 }
 
-/// The formula that a step proves: a position in [`Module::facts`] or [`Module::inherited`].
+/// The formula that a step proves: a position in the `facts` of the module, or in its `inherited` facts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Subject {
     Fact(usize),

@@ -160,7 +160,7 @@ impl<'a> Proofs<'a> {
     ///   1. A claim is strengthened to `[]F` only if it [holds always](Self::holds_always).
     ///   2. For each conjunct, the tableau shows that some hypotheses and its negation are unsatisfiable.
     /// - Conclusion: the goal of the leaf.
-    /// - Soundness: a behavior that violated the goal would violate one of its [`temporal::sequents`], and
+    /// - Soundness: a behavior that violated the goal would violate one of its `temporal::sequents`, and
     ///   give a path of that tableau. All claims count as used.
     pub fn decide(
         &mut self,

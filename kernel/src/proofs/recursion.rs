@@ -17,7 +17,7 @@ use crate::translate::is_mutually_recursive;
 
 /// A recursive operator `call == body`.
 ///
-/// Invariant: if it has a measure, the premise of [`rules::recursion()`] is proved for that.
+/// Invariant: if it has a measure, the premise of `rules::recursion` is proved for that.
 pub struct RecursiveOperator {
     /// Its definition.
     def: DefId,
@@ -42,7 +42,7 @@ impl RecursiveOperator {
         &self.body
     }
 
-    /// The premise and the conclusion of [`rules::recursion()`], for some form of the body.
+    /// The premise and the conclusion of `rules::recursion`, for some form of the body.
     fn rule(&self, body: &Term, measure: &Term) -> Result<[Term; 2]> {
         let statements =
             rules::recursion(&self.call, &self.params, body, false, &mut |_| Ok(measure.clone()))?;
@@ -57,7 +57,7 @@ impl Proofs<'_> {
     /// - Side conditions:
     ///   1. It is an operator and no function, and no other recursive definition that it uses depends on it.
     ///   2. Its body depends on no variable and no constant of a step that its call lacks.
-    /// - Conclusion: it meets the side conditions of [`rules::recursion()`], and the call is a function of its
+    /// - Conclusion: it meets the side conditions of `rules::recursion`, and the call is a function of its
     ///   operands.
     /// - Soundness: no body is hidden, so the translation shows all that it depends on.
     pub fn recursive_operator(&mut self, def: DefId) -> Result<RecursiveOperator> {
@@ -106,7 +106,7 @@ impl Proofs<'_> {
     /// - Side conditions:
     ///   1. That premise is proved.
     /// - Conclusion: in this state and the next, the call equals the body wherever the measure is in `Nat`.
-    /// - Soundness: see [`rules::recursion()`]. A hidden definition has the value of its body, so the equation
+    /// - Soundness: see `rules::recursion`. A hidden definition has the value of its body, so the equation
     ///   holds whichever definitions are expanded.
     pub fn unfold(
         &mut self,
