@@ -509,3 +509,13 @@ fn a_model_without_a_specification_has_its_assumptions_evaluated() {
     let (code, text) = check(4);
     assert!(code == 1 && text.contains("an assumption is false"), "{text}");
 }
+
+#[test]
+fn a_deep_violation_is_not_also_blamed_on_other_constants() {
+    let grid = "CONSTANT N\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\n\
+                Right == x < N /\\ x' = x + 1 /\\ y' = y\nUp == y < N /\\ y' = y + 1 /\\ x' = x\n\
+                Next == Right \\/ Up\nInv == x < N \\/ y # N \\div 3 \\/ N < 1";
+    let (code, text) = run(&[&write_model("deep", grid, "CONSTANT N = 600")]);
+    assert!(code == 1 && text.contains("violated after 800 steps"), "{text}");
+    assert!(!text.contains("outside-model"), "{text}");
+}

@@ -445,7 +445,8 @@ impl ModelOutcome {
                 .extend(sampled.filter(|it| !it.is_violation()).map(SampledCounterexample::diagnostic));
 
             let trace = sampled.filter(|it| it.is_violation()).map(SampledCounterexample::trace_note);
-            if is_refuted || trace.is_some() {
+            let is_violated = self.check.violated.as_ref() == Some(&plan.name);
+            if (is_refuted || trace.is_some()) && !is_violated {
                 let mut warning = self.outside_model(plan, is_configured, &constraints, trace);
                 if let Some(exclusion) = proof.exclusions.get(&plan.fact) {
                     warning = warning.help(exclusion.advice());
