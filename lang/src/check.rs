@@ -299,6 +299,9 @@ fn try_add_definitions<'a>(
     mark_dependencies(infer.module, &mut reached);
     define_all(&mut infer, &reached);
     let added = defs.iter().map(|def| (*def, infer.root_instance(*def))).collect();
+    if infer.has_errors() {
+        return None;
+    }
     infer.solve_constraints();
     let narrows = unknown.of_facts.iter().any(|sort| sort_assumptions::is_boolean_sort(&infer.store, *sort));
     let merges = !may_merge && n_sorts(&infer) < n_before;

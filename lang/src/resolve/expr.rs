@@ -448,7 +448,7 @@ impl<'a> Resolver<'a> {
                 ExprKind::Component(tuple, *index, *arity)
             }
             Meaning::Variable(id) => ExprKind::Variable(*id, Time::Now),
-            Meaning::Value(value) => return value.clone(),
+            Meaning::Value(value) => return Expr::clone(value),
             Meaning::Fact(position) => return self.out.facts[*position].statement.clone(),
             Meaning::Constant { id, .. } => ExprKind::Constant(*id, args),
             Meaning::Def { id, captured, .. } => {

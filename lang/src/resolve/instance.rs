@@ -499,7 +499,7 @@ impl<'a> Resolver<'a> {
         let def = &mut self.out.defs[id];
         def.body = Expr::new(ExprKind::Local(def.params[0], Time::Now), level, span);
         def.builtin = Some(SUBSTITUTED_VARIABLE.to_owned());
-        *substitute = Meaning::Value(self.make(ExprKind::Apply(id, vec![value], Time::Now), span));
+        *substitute = Meaning::Value(Rc::new(self.make(ExprKind::Apply(id, vec![value], Time::Now), span)));
         Some(id)
     }
 
@@ -511,7 +511,7 @@ impl<'a> Resolver<'a> {
                 && let ExprKind::Apply(id, ..) = value.kind
                 && self.out.defs[id].builtin.as_deref() == Some(SUBSTITUTED_VARIABLE)
             {
-                operands.push(value.clone());
+                operands.push(Expr::clone(value));
             }
         }
         operands
@@ -594,7 +594,7 @@ impl<'a> Resolver<'a> {
         if let ExprKind::Variable(id, Time::Now) = value.kind {
             return Meaning::Variable(id);
         }
-        Meaning::Value(value)
+        Meaning::Value(Rc::new(value))
     }
 
     /// Checks the level of an operator that is substituted for a constant operator, and that it gives equal results for

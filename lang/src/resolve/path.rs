@@ -1,5 +1,7 @@
 //! Resolves paths (names with `!`): definitions of instances, and subexpressions of definitions.
 
+use std::rc::Rc;
+
 use super::Resolver;
 use super::errors::ResolveError;
 use super::prime::{error, meaning_of, unsupported};
@@ -85,7 +87,7 @@ impl<'a> Resolver<'a> {
                 break;
             }
             let instance = match &meaning {
-                Meaning::Instance(instance) => std::rc::Rc::clone(instance),
+                Meaning::Instance(instance) => Rc::clone(instance),
                 Meaning::Broken => return PathTarget::Broken,
                 Meaning::Unsupported(_) => return PathTarget::Whole { meaning, name, args: &[], declared },
                 Meaning::Local(_)
@@ -156,7 +158,7 @@ impl<'a> Resolver<'a> {
                 all.extend(values.iter().map(|(local, value)| (*local, value.clone())));
                 Meaning::Template { template: *template, arity: *arity, values: all }
             }
-            Meaning::Value(value) => Meaning::Value(self.substitute(value, values)),
+            Meaning::Value(value) => Meaning::Value(Rc::new(self.substitute(value, values))),
             Meaning::Local(_)
             | Meaning::Component { .. }
             | Meaning::Constant { .. }

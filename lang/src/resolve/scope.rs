@@ -29,8 +29,8 @@ pub(crate) enum Meaning {
     Constant { id: ConstantId, arity: usize },
     /// A state variable.
     Variable(VariableId),
-    /// The expression substituted for a constant or variable of an instantiated module.
-    Value(Expr),
+    /// The expression substituted for a constant or variable of an instantiated module. Its address identifies it.
+    Value(Rc<Expr>),
     /// A definition; `captured` are its leading arguments.
     Def { id: DefId, captured: Vec<Expr>, arity: usize },
     /// A higher-order definition, called a template, by its index; `values` are substituted for its free
@@ -105,6 +105,13 @@ impl Meaning {
         match (self, other) {
             (Self::Constant { id: a, .. }, Self::Constant { id: b, .. }) => a == b,
             (Self::Variable(a), Self::Variable(b)) => a == b,
+            // A substitute is imported twice if the instantiated module extends its declaration along two paths.
+            (Self::Value(a), Self::Value(b)) => Rc::ptr_eq(a, b),
+            (Self::Local(a), Self::Local(b)) => a == b,
+            (Self::Component { local: a, index: i, .. }, Self::Component { local: b, index: j, .. }) => {
+                (a, i) == (b, j)
+            }
+            (Self::Opaque { arity: a }, Self::Opaque { arity: b }) => a == b,
             (Self::Def { id: a, .. }, Self::Def { id: b, .. }) => a == b,
             (Self::Template { template: a, .. }, Self::Template { template: b, .. })
             | (Self::Fact(a), Self::Fact(b)) => a == b,
