@@ -885,3 +885,12 @@ fn sort_errors_are_reported_with_other_errors_without_cascading() {
         &["unknown-name: Foo", "sort-mismatch: x = \"a\""],
     );
 }
+
+#[test]
+fn inference_ends_if_one_version_of_a_field_has_an_error() {
+    let records = "Value == 1 + {}\n\
+                   Messages == {[type |-> \"a\", v |-> Value], [type |-> \"b\", v |-> {}, w |-> 1]}\n";
+    for claim in ["m.type # \"c\"", "m.v = m.v"] {
+        errors(&format!("{records}LEMMA L == \\A m \\in Messages : {claim}"), &["sort-mismatch: {}"]);
+    }
+}

@@ -216,7 +216,7 @@ impl Infer<'_> {
                     versions[..position].iter().find(|(other, _)| self.store.same(*other, *version));
                 if let Some((earlier, _)) = earlier {
                     moved |= self.store.key_of(*earlier) != self.store.key_of(*version)
-                        && self.store.unify(*earlier, *version).is_ok();
+                        && self.store.make_equal(*earlier, *version);
                 }
             }
         }
@@ -279,7 +279,7 @@ impl Infer<'_> {
                 }
                 // Unify on a copy: record sorts may still clash in their fields.
                 let mut attempt = self.store.clone();
-                if attempt.unify(*first, version).is_ok() {
+                if attempt.make_equal(*first, version) {
                     self.store = attempt;
                     moved = true;
                 }
@@ -331,7 +331,7 @@ impl Infer<'_> {
             let (first, rest) = versions.split_first()?;
             let mut attempt = self.store.clone();
             let is_one = rest.iter().all(|(version, _)| {
-                attempt.compatible(first.0, *version, rigid) && attempt.unify(first.0, *version).is_ok()
+                attempt.compatible(first.0, *version, rigid) && attempt.make_equal(first.0, *version)
             });
             is_one.then_some(attempt)
         });

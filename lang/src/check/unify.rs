@@ -568,6 +568,12 @@ impl Store {
         }
     }
 
+    /// Unifies two sorts, and returns whether they are now the same. The sort of an erroneous expression unifies with
+    /// any other and changes nothing, which a loop that runs while it makes progress must not count.
+    pub(crate) fn make_equal(&mut self, a: SortVar, b: SortVar) -> bool {
+        self.unify(a, b).is_ok() && self.key_of(a) == self.key_of(b)
+    }
+
     /// [`Store::key`] of one sort.
     pub(crate) fn key_of(&self, var: SortVar) -> Vec<usize> {
         let mut key = Vec::new();

@@ -111,9 +111,9 @@ impl Meaning {
             (Self::Component { local: a, index: i, .. }, Self::Component { local: b, index: j, .. }) => {
                 (a, i) == (b, j)
             }
-            (Self::Opaque { arity: a }, Self::Opaque { arity: b }) => a == b,
             (Self::Def { id: a, .. }, Self::Def { id: b, .. }) => a == b,
             (Self::Template { template: a, .. }, Self::Template { template: b, .. })
+            | (Self::Opaque { arity: a }, Self::Opaque { arity: b })
             | (Self::Fact(a), Self::Fact(b)) => a == b,
             (Self::Primitive { name: a, module: m, .. }, Self::Primitive { name: b, module: n, .. }) => {
                 (a, m) == (b, n)
