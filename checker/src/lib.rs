@@ -66,7 +66,7 @@ pub use report::{
     Confirmation, Coverage, Effort, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation,
     ViolationKind,
 };
-pub use search::check;
+pub use search::{check, symbols_of_first_format};
 pub use stepper::{Handle, Order, Stepper, Successor};
 pub use trace::{Cycle, Label, Start, Step, Trace};
 pub use value::Value;

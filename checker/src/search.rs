@@ -55,6 +55,7 @@ use std::time::Instant;
 
 use lang::source::Span;
 
+pub use self::checkpoint::symbols_of_first_format;
 use self::disk::Disk;
 use self::learning::Controller;
 use self::ledger::Ledger;

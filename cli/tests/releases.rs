@@ -155,6 +155,12 @@ fn a_checkpoint_is_resumed_although_its_standard_modules_have_changed() {
 }
 
 #[test]
+fn a_checkpoint_keeps_the_ids_of_its_strings() {
+    let report = resume("0f3b3811", "labels.states", "specs/Labels.tla");
+    assert!(report.contains("3600 distinct states, 10800 transitions"), "{report}");
+}
+
+#[test]
 fn a_checkpoint_that_counts_fewer_actions_is_resumed() {
     let report = resume("792cc153", "around.states", "specs/Around.tla");
     assert!(report.contains("3600 distinct states, 10800 transitions"), "{report}");

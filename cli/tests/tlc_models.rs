@@ -145,6 +145,12 @@ Spec == x = 0 /\ [][x' \in {x + 1, x + 2}]_x
 Near == TLCGet("level") < 5"#;
     let folder = model("depth-first-level", body, "CONSTRAINT Near");
     expect(&folder, "model-check M --depth-first", 0, "a breadth-first search may reach more");
+    expect(
+        &folder,
+        "tlc -Dtlc2.tool.queue.IStateQueue=StateDeque M",
+        0,
+        "a breadth-first search may reach more",
+    );
     expect(&folder, "model-check M", 0, "NOTHING VIOLATED in any of");
 }
 

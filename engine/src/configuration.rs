@@ -220,7 +220,7 @@ pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
 }
 
 /// Whether a path has the extension of a module.
-pub(crate) fn is_module(path: &Path) -> bool {
+pub fn is_module(path: &Path) -> bool {
     MODULE_EXTENSIONS.iter().any(|extension| has_extension(path, extension))
 }
 

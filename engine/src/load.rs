@@ -368,7 +368,7 @@ fn load_external_module(
 ) -> Option<Checked<ast::Module>> {
     let standard = |sources: &mut SourceMap| {
         let text = stdlib::module(name)?;
-        Some(sources.add(format!("stdlib/{name}.pax"), text))
+        Some(sources.add(embedded_file_name(name), text))
     };
     let found = match texts.read(name) {
         Ok(None) if may_be_standard && stdlib::module(name).is_none() => texts.read_from_parent(name),
@@ -412,7 +412,7 @@ fn load_external_module(
 /// Adds a built-in module to `library`, with those that it refers to, unless it already has a module of that name.
 pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::Module>) {
     if let Some(text) = stdlib::module(name).filter(|_| library.iter().all(|known| known.name.text != name)) {
-        let modules = parse::parse_all(sources.add(format!("stdlib/{name}.pax"), text), text).value;
+        let modules = parse::parse_all(sources.add(embedded_file_name(name), text), text).value;
         let referenced: Vec<String> = modules.iter().flat_map(ast::Module::referenced_modules).collect();
         library.extend(modules.into_iter().map(|module| ast::Module { standard: true, ..module }));
         for name in referenced {
@@ -476,6 +476,11 @@ fn name_mismatch_warning(module: &ast::Name, stem: &str) -> Diagnostic {
     )
     .help(format!("rename the file to `{name}.tla`"))
     .warning()
+}
+
+/// How messages name the file of a standard module that is part of the program.
+pub fn embedded_file_name(module: &str) -> String {
+    format!("stdlib/{module}.pax")
 }
 
 /// Whether a file holds one of the standard modules of a library.

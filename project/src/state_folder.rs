@@ -130,6 +130,23 @@ impl<'a> StateFolder<'a> {
         self.path.join("checkpoint.partial")
     }
 
+    /// The symbols that a model must have first to resume the checkpoint. Only the first format asks for any.
+    pub fn symbols_to_resume(&self) -> io::Result<Vec<String>> {
+        if !self.checkpoint().exists() {
+            return Ok(Vec::new());
+        }
+
+        let mut format = Vec::new();
+        let file = files::open(&self.checkpoint(), InputKind::Data)?;
+        file.take(FORMAT_1_LINE.len() as u64).read_to_end(&mut format)?;
+        if format == FORMAT_1_LINE
+            && let Some(mut stream) = self.checkpoint_to_resume()?
+        {
+            return checker::symbols_of_first_format(&mut stream);
+        }
+        Ok(Vec::new())
+    }
+
     /// Deletes the checkpoint of a search that has its answer.
     pub fn discard_checkpoint(&self) {
         if self.lock.get().is_some() {

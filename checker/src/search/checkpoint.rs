@@ -15,6 +15,7 @@ use lang::source::Span;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+pub use self::first_format::symbols_of_first_format;
 use super::Search;
 use super::ledger::Totals;
 use super::memory::STORED_STATES;

@@ -102,6 +102,8 @@ struct SetupErrors {
 struct SearchRequest<'a> {
     args: &'a ModelCheck,
     options: checker::Options<'a>,
+    /// The model values and strings that the checkpoint to be resumed has numbered.
+    resumed_symbols: &'a [String],
     deadline: Instant,
     supervisor: &'a Supervisor,
 }
@@ -229,8 +231,8 @@ fn search(
         learning: args.learning,
         ..checker::Options::default()
     };
-    storage::with_storage(loaded, args, options, listeners.saved, |loaded, options| {
-        let request = SearchRequest { args, options, deadline, supervisor };
+    storage::with_storage(loaded, args, options, listeners.saved, |loaded, options, resumed_symbols| {
+        let request = SearchRequest { args, options, resumed_symbols, deadline, supervisor };
         if loaded.configuration.is_some() {
             configured::check(loaded, request)
         } else {
@@ -266,7 +268,15 @@ fn search_memory(megabytes: u32) -> usize {
     (n_bytes / 8 * 7).saturating_sub(PROGRAM_BYTES).max(n_bytes / 2)
 }
 
+/// The caveat of a search for which [`ModelCheckResult::may_miss_levels`] holds.
+const MISSED_LEVELS: &str = "the model reads the level, so a breadth-first search may reach more";
+
 impl ModelCheckResult {
+    /// Whether the search may have reached a state too late to go on from it.
+    fn may_miss_levels(&self, args: &ModelCheck) -> bool {
+        args.depth_first && self.model.depends_on_level()
+    }
+
     fn new(sources: SourceMap, model: Model, report: Report) -> Self {
         let task = model.task();
         let is_symmetry_unused = task.symmetry.is_some() && !task.liveness.is_empty();

@@ -20,7 +20,7 @@ pub(super) fn add_built_in(name: &str, sources: &mut SourceMap, library: &mut Ve
     }
 
     let text = stdlib::module(name).expect("the callers name standard modules");
-    let mut module = parse(sources.add(format!("stdlib/{name}.pax"), text), text).value;
+    let mut module = parse(sources.add(super::embedded_file_name(name), text), text).value;
     module.name.text = new_name;
     module.standard = true;
 

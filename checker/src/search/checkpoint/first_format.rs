@@ -40,13 +40,21 @@ fn widen(parent: &mut usize) {
     }
 }
 
+/// The model values and then the strings of the search that wrote this stream.
+///
+/// The standard modules have gained strings since. A model that resumes the search must have the old ones first in
+/// its [`string_order`](crate::Settings::string_order), so that they keep their ids.
+pub fn symbols_of_first_format(input: &mut dyn Read) -> io::Result<Vec<String>> {
+    Ok(read_value::<FirstHeader>(input)?.symbols)
+}
+
 impl Search<'_> {
     pub(super) fn restore_first_format(&mut self, header: &[u8], input: &mut dyn Read) -> io::Result<()> {
         let FirstHeader { symbols, n_states, mut totals, graph, parcels, witnessed, registers, bounded } =
             postcard::from_bytes(header).map_err(io::Error::other)?;
         totals.passed.iter_mut().for_each(|it| widen(&mut it.parent));
 
-        // The standard modules have gained some strings since. If those come last, all others keep their ids.
+        // The header refuses the model unless its further strings come last.
         let current = super::symbols(&self.workers[0]);
         let new_strings = current.strip_prefix(&*symbols).unwrap_or_default().to_vec();
         let symbols = [&symbols[..], &new_strings].concat();

@@ -43,7 +43,7 @@ pub(super) fn check(
     // A picture is clearer with sorts, which tell a tuple from a sequence. An alias has none.
     let wants_sorts = needs_sorts(args) || (args.picture.is_some() && config.alias.is_none());
     let front = wants_sorts.then(|| typed_front(loaded.clone(), &config, args));
-    let model = match compile(&mut loaded, &config, args)? {
+    let model = match compile(&mut loaded, &config, args, request.resumed_symbols)? {
         Ok(model) => model,
         Err(errors) => return Ok(Err(SetupErrors { sources: loaded.sources, errors })),
     };
@@ -112,10 +112,12 @@ fn typed_instance<'m>(
     eval::compiled::configured_instance(typed, &values, args.instance.integers.clone())
 }
 
+/// Compiles the configured model. The `resumed_symbols` of a checkpoint keep their positions.
 pub(super) fn compile(
     loaded: &mut LoadedModule,
     config: &Config,
     args: &ModelCheck,
+    resumed_symbols: &[String],
 ) -> Result<Result<Model, Vec<Diagnostic>>> {
     let is_untyped = loaded.configuration.is_some() && !needs_sorts(args);
     let built_in_files = if is_untyped { use_built_in_operators(loaded) } else { Vec::new() };
@@ -151,6 +153,8 @@ pub(super) fn compile(
         task.cell = Some(cell.clone());
     }
     settings.configuration = search_configuration(args, task.deadlock);
+    let resumed_strings = resumed_symbols.iter().skip(module.model_values.len()).cloned();
+    settings.string_order.splice(..0, resumed_strings);
 
     Ok(match apply_check_option(&mut task, &mut module, args)? {
         Some(error) => Err(vec![error]),

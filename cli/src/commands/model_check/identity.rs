@@ -5,7 +5,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use engine::load::{LoadedModule, is_standard_file};
+use engine::configuration::is_module;
+use engine::load::{LoadedModule, embedded_file_name, is_standard_file};
 use engine::module_environment::hash_environment;
 use engine::stdlib;
 use lang::ast::Module;
@@ -89,7 +90,7 @@ fn texts_in_release<'l>(release: &str, loaded: &'l LoadedModule) -> Vec<&'l str>
         pending.extend(referenced.into_iter().rev());
     }
 
-    let later_files = loaded.sources.files.iter().skip(1).skip_while(|file| is_module_file(&file.name));
+    let later_files = loaded.sources.files.iter().skip(1).skip_while(|file| is_module(Path::new(&file.name)));
     texts.extend(later_files.map(|file| &*file.text));
     texts
 }
@@ -98,21 +99,12 @@ fn texts_in_release<'l>(release: &str, loaded: &'l LoadedModule) -> Vec<&'l str>
 fn own_text_of_module<'l>(loaded: &'l LoadedModule, name: &str) -> Option<&'l str> {
     let has_name = |path: &str| Path::new(path).file_stem().is_some_and(|stem| stem == name);
     let mut files = loaded.sources.files.iter().skip(1);
-    let file =
-        files.find(|it| is_module_file(&it.name) && has_name(&it.name) && it.name != embedded_name(name));
+    let file = files.find(|it| {
+        is_module(Path::new(&it.name)) && has_name(&it.name) && it.name != embedded_file_name(name)
+    });
     file.map(|it| &*it.text)
 }
 
 fn is_embedded(loaded: &LoadedModule, module: &Module) -> bool {
-    loaded.sources.files[module.span.file].name == embedded_name(&module.name.text)
-}
-
-fn embedded_name(module: &str) -> String {
-    format!("stdlib/{module}.pax")
-}
-
-fn is_module_file(name: &str) -> bool {
-    Path::new(name)
-        .extension()
-        .is_some_and(|it| it.eq_ignore_ascii_case("tla") || it.eq_ignore_ascii_case("pax"))
+    loaded.sources.files[module.span.file].name == embedded_file_name(&module.name.text)
 }

@@ -43,7 +43,7 @@ pub(super) fn check(
         };
         config.bind(binding);
     }
-    let model = match configured::compile(&mut loaded, &config, args)? {
+    let model = match configured::compile(&mut loaded, &config, args, &[])? {
         Ok(model) => model,
         Err(errors) => return Ok(Err(errors.into_iter().next().map(|it| it.message).unwrap_or_default())),
     };

@@ -10,19 +10,19 @@ use engine::state_folder::{Checkpoints, StateFolder};
 use super::{ModelCheckResult, SetupErrors, identity};
 use crate::args::ModelCheck;
 
-/// Runs a search with a disk. A failure of the disk is an error.
+/// Runs a search with a disk, and passes it the symbols that its checkpoint asks for. A failure of the disk is an error.
 pub(super) fn with_storage(
     loaded: LoadedModule,
     args: &ModelCheck,
     options: Options<'_>,
     on_saved: &(dyn Fn() + Sync),
-    search: impl FnOnce(LoadedModule, Options<'_>) -> Result<Result<ModelCheckResult, SetupErrors>>,
+    search: impl FnOnce(LoadedModule, Options<'_>, &[String]) -> Result<Result<ModelCheckResult, SetupErrors>>,
 ) -> Result<Result<ModelCheckResult, SetupErrors>> {
     let path = args.state_dir.clone().unwrap_or_else(std::env::temp_dir);
     let failure = || format!("cannot use the state folder `{}`", path.display());
     let checkpoints = (args.checkpoint.is_some() || args.resume).then(|| Checkpoints {
         identity: identity::current(&loaded, args),
-        earlier_identities: identity::earlier(&loaded, args),
+        earlier_identities: if args.resume { identity::earlier(&loaded, args) } else { Vec::new() },
         module: args.file.clone(),
         interval: args.checkpoint.map(Duration::from_secs),
         resumes: args.resume,
@@ -30,7 +30,8 @@ pub(super) fn with_storage(
     });
     let folder = StateFolder::new(&path, checkpoints).with_context(failure)?;
 
-    let checked = search(loaded, Options { storage: Some(&folder), ..options })?;
+    let symbols = if args.resume { folder.symbols_to_resume().with_context(failure)? } else { Vec::new() };
+    let checked = search(loaded, Options { storage: Some(&folder), ..options }, &symbols)?;
     if let Ok(ModelCheckResult { report, .. }) = &checked {
         tracing::debug!("{:?}", report.effort);
         if let Some(error) = &report.disk_error {

@@ -10,7 +10,7 @@ use engine::wording::{counted, listed};
 use refute::{UnrollEnd, UnrollResult};
 use report::text::{Style, render_diagnostics};
 
-use super::{ModelCheckResult, Summary};
+use super::{MISSED_LEVELS, ModelCheckResult, Summary};
 
 /// Values of constants are truncated to this length.
 const MAX_VALUE_CHARS: usize = 400;
@@ -192,18 +192,17 @@ fn verdict(summary: &Summary<'_>) -> String {
         (Outcome::Complete, _) if args.walks.is_some() => {
             format!("NOTHING VIOLATED in {seen} of random walks")
         }
-        (Outcome::Complete, _) if args.depth_first && checked.model.depends_on_level() => {
-            format!(
-                "NOTHING VIOLATED in {seen} of a depth-first search; the model reads the level, so a breadth-first \
-                 search may reach more"
-            )
+        (Outcome::Complete, _) => {
+            let mut line = if checked.may_miss_levels(args) {
+                format!("NOTHING VIOLATED in {seen} of a depth-first search; {MISSED_LEVELS}")
+            } else {
+                format!("NOTHING VIOLATED in any of {seen} of this instance")
+            };
+            if checked.report.may_hide_loops {
+                line.push_str("; a constraint may hide a liveness violation");
+            }
+            line
         }
-        (Outcome::Complete, _) if checked.report.may_hide_loops => {
-            format!(
-                "NOTHING VIOLATED in any of {seen} of this instance; a constraint may hide a liveness violation"
-            )
-        }
-        (Outcome::Complete, _) => format!("NOTHING VIOLATED in any of {seen} of this instance"),
     }
 }
 

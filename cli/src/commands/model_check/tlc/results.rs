@@ -12,8 +12,8 @@ use super::arguments::Invocation;
 use super::messages::{Console, code, now};
 use super::trace_files::{TraceExport, shown_fields};
 use super::{PLAIN, exit};
-use crate::commands::model_check::ModelCheckResult;
 use crate::commands::model_check::notation::{Notation, conjunction};
+use crate::commands::model_check::{MISSED_LEVELS, ModelCheckResult};
 
 struct Writer<'a> {
     checked: &'a ModelCheckResult,
@@ -110,6 +110,9 @@ impl Writer<'_> {
         let warnings = render_diagnostics(sources, &report.diagnostics(model), PLAIN);
         if !warnings.is_empty() {
             self.console.warning(code::GENERAL, &warnings);
+        }
+        if self.checked.may_miss_levels(&self.invocation.args) {
+            self.console.warning(code::GENERAL, &format!("This search is depth-first, and {MISSED_LEVELS}."));
         }
         if report.n_states == 0 && model.task().behavior.is_some() {
             self.console.warning(code::GENERAL, "There is no initial state.");
