@@ -15,12 +15,13 @@ use crate::positions::range;
 /// The `source` field of every diagnostic.
 const SOURCE: &str = "paxprove";
 
-/// The codes which say that the prover does not support or cannot prove something. The module may be valid and its
-/// theorems true, so the editor shows a warning.
-const LIMITS_OF_THE_PROVER: [&str; 24] = [
+/// The codes which say that the prover does not support something, or has no proof that counts. The module may be
+/// valid and its theorems true, so the editor shows a warning.
+const LIMITS_OF_THE_PROVER: &[&str] = &[
     "assumed",
     "assumed-goal",
     "borrowed-sort",
+    "contradiction",
     "false-assumption",
     "infinite-sort",
     "inner-theorem",
@@ -30,18 +31,27 @@ const LIMITS_OF_THE_PROVER: [&str; 24] = [
     "no-next-value",
     "no-proof-rule",
     "no-value",
+    "not-confirmed",
+    "not-evaluated",
+    "not-honored",
     "not-implied",
     "not-inductive",
     "not-initial",
     "not-simulated",
     "not-terminating",
+    "omitted-step",
+    "out-of-time",
+    "outside-model",
     "sort-mismatch",
+    "stopped",
     "unknown-field",
     "unproved-fact",
     "unproved-step",
     "unsupported-construct",
     "unsupported-specification",
     "unsupported-theorem",
+    "vacuity-unchecked",
+    "vacuous",
 ];
 
 /// Converts a finding of a proof. One that shows a theorem to be false is an error, whatever its code.
