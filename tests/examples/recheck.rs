@@ -49,7 +49,11 @@ fn check_spec(name: &str, path: &Path) {
     assert_eq!(disagreements(&rechecked), "");
     let is_small = ["ado", "atomic_calls", "consensus", "consensus_decides", "voting"].contains(&name);
     // Decomposition has little to do for a spec with written proofs.
-    let n_least = if is_small || name == "multipaxos_steps" { 8 } else { 100 };
+    let n_least = match name {
+        _ if is_small => 8,
+        "multipaxos_steps" => 40,
+        _ => 100,
+    };
     assert!(n_closed > n_least, "only {n_closed} obligations are closed");
     // Obligations that depend on cardinalities or sequence lengths may remain unconfirmed, because the
     // solver receives only some of their axioms.
