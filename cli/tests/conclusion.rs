@@ -108,6 +108,55 @@ fn a_row_says_for_what_a_property_is_proved_or_false() {
     assert_eq!(row("Few: "), outside, "{text}");
 }
 
+#[test]
+fn many_properties_with_the_same_result_share_a_row() {
+    let names: Vec<String> = (0..10).map(|number| format!("P{number}")).collect();
+    let definitions = names.iter().flat_map(|name| [name, " == x \\subseteq Node\n"]).collect::<String>();
+    let module = COLLECTOR.replace("====", &format!("{definitions}===="));
+    let config = format!(
+        "INIT Init NEXT Next CONSTANTS Node = {{a, b}} Lossy = TRUE INVARIANTS Few {}",
+        names.join(" ")
+    );
+    let folder = project("shared-rows", &[("M.tla", &module), ("M.cfg", &config)]);
+
+    let (code, text) = run_in(&folder, &["M.tla", "--no-kernel"]);
+    let shared = format!("\n`{}`: proved, for any `Node`\n", names.join("`, `"));
+    assert!(code == 3 && text.contains(&shared), "{text}");
+    assert!(text.contains("\n`Few`: not proved; holds in the model, but"), "{text}");
+
+    let (_, text) = run_in(&folder, &["M.tla", "--no-kernel", "-v"]);
+    assert!(names.iter().all(|name| text.contains(&format!("\n{name}: proved ("))), "{text}");
+}
+
+#[test]
+fn a_disjunct_without_a_name_is_called_a_disjunct() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers
+VARIABLES x, y
+Next == (x' = y /\ y' = y) \/ (x' = x /\ y' = y + 1)
+THEOREM T == x = 0 /\ y = 0 /\ [][Next]_<<x, y>> => [](x >= 0)
+====";
+    let (code, text) = run_in(&project("disjunct", &[("M.tla", module)]), &["M.tla", "--no-infer"]);
+    assert!(code == 3 && text.contains("disjunct `1` of the action does not preserve it"), "{text}");
+}
+
+#[test]
+fn no_conjunct_is_suggested_for_an_initial_state() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers, Apalache
+VARIABLE x
+Init == x = 0
+Next == UNCHANGED x
+Inv == ApaFoldSet(LAMBDA a, b : a + b, x, 1..3) = 6
+====";
+    let folder = project("initial-step", &[("M.tla", module)]);
+    let (code, text) = run_in(&folder, &["M.tla", "--inv", "Inv", "--no-kernel", "--rlimit", "1000"]);
+    assert!(
+        code == 3 && text.contains("error[not-initial]") && !text.contains("missing conjuncts"),
+        "{text}"
+    );
+}
+
 /// Without a search, nothing finds the conjunct `x = y`.
 #[test]
 fn a_property_holds_in_the_model_only_after_a_complete_check() {

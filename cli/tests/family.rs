@@ -300,7 +300,7 @@ fn each_row_of_the_outcome_table() {
         (asserting, "", 1, "moved"),
         (&constant, "CONSTANT N = 2", 1, "theorem `Large` is violated in the configured model"),
         (&live, "CONSTANT N = 0 PROPERTY Live", 1, "VIOLATED: property `Live` is violated by a behavior"),
-        (&live, "CONSTANT N = 0 PROPERTY Rests", 3, "`Rests` holds in all 1 state of the model; no proof"),
+        (&live, "CONSTANT N = 0 PROPERTY Rests", 3, "`Rests` holds in the only state of the model; no proof"),
         (&live, "CONSTANT N = 2 PROPERTY Low", 3, "\nnext: exclude the trace with an `ASSUME`"),
         (&stated_live, "CONSTANT N = 2", 1, "theorem `Moves` is violated in the configured model"),
         (undefined, "", 3, "2 is not in the domain"),

@@ -176,14 +176,19 @@ impl ModelCheck {
         if self.n_states == 1 { counted(1, "state") } else { format!("{} states", grouped(self.n_states)) }
     }
 
+    /// The states of a complete check, as in "holds in all 5 states".
+    fn all_states(&self) -> String {
+        if self.n_states == 1 { "the only state".to_owned() } else { format!("all {}", self.states()) }
+    }
+
     /// The result as a clause.
     pub fn summary(&self) -> String {
-        let states = self.states();
+        let (states, all) = (self.states(), self.all_states());
         match &self.end {
             CheckEnd::Complete if !self.liveness.is_empty() => {
-                format!("every configured invariant and property holds in all {states} of the model")
+                format!("every configured invariant and property holds in {all} of the model")
             }
-            CheckEnd::Complete => format!("every configured invariant holds in all {states} of the model"),
+            CheckEnd::Complete => format!("every configured invariant holds in {all} of the model"),
             CheckEnd::Stopped => format!("the model check stopped after {states}, without a violation"),
             CheckEnd::Violated(message) => message.clone(),
             CheckEnd::EvaluationError(message) => format!("the model cannot be evaluated: {message}"),

@@ -527,6 +527,15 @@ pub enum ObligationKind {
     Vacuity,
 }
 
+/// A branch as the subject of a sentence. One that is not an operator's body has only a position as its name.
+fn describe_branch(name: &str) -> String {
+    if name.chars().all(|it| it.is_ascii_digit() || it == '.') {
+        format!("disjunct `{name}` of the action")
+    } else {
+        format!("`{name}`")
+    }
+}
+
 impl ObligationKind {
     /// The wording for reports: the title, then the sentences for proved, not proved and refuted.
     pub fn descriptions(&self) -> [String; 4] {
@@ -537,24 +546,33 @@ impl ObligationKind {
                 "may not hold in an initial state".to_owned(),
                 "does not hold in an initial state".to_owned(),
             ],
-            Self::Consecution { branch } => [
-                format!("consecution of `{branch}`"),
-                format!("`{branch}` preserves it"),
-                format!("`{branch}` may not preserve it"),
-                format!("`{branch}` does not preserve it"),
-            ],
-            Self::Simulation { branch } => [
-                format!("simulation of `{branch}`"),
-                format!("`{branch}` is allowed by the abstract specification"),
-                format!("`{branch}` may not be allowed by the abstract specification"),
-                format!("`{branch}` is not allowed by the abstract specification"),
-            ],
-            Self::Continuity { operator, branch } => [
-                format!("continuity of `{operator}` across `{branch}`"),
-                format!("`{operator}`, once true, stays true across `{branch}`"),
-                format!("`{branch}` may make `{operator}` false"),
-                format!("`{branch}` makes `{operator}` false"),
-            ],
+            Self::Consecution { branch } => {
+                let action = describe_branch(branch);
+                [
+                    format!("consecution of {action}"),
+                    format!("{action} preserves it"),
+                    format!("{action} may not preserve it"),
+                    format!("{action} does not preserve it"),
+                ]
+            }
+            Self::Simulation { branch } => {
+                let action = describe_branch(branch);
+                [
+                    format!("simulation of {action}"),
+                    format!("{action} is allowed by the abstract specification"),
+                    format!("{action} may not be allowed by the abstract specification"),
+                    format!("{action} is not allowed by the abstract specification"),
+                ]
+            }
+            Self::Continuity { operator, branch } => {
+                let action = describe_branch(branch);
+                [
+                    format!("continuity of `{operator}` across {action}"),
+                    format!("`{operator}`, once true, stays true across {action}"),
+                    format!("{action} may make `{operator}` false"),
+                    format!("{action} makes `{operator}` false"),
+                ]
+            }
             Self::Implication => [
                 "implication".to_owned(),
                 "follows from the hypotheses".to_owned(),

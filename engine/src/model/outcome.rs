@@ -465,7 +465,7 @@ impl ModelOutcome {
 
     /// Reports a liveness property that the complete model check has confirmed, and for which no proof was found.
     fn report_unproved_liveness(&mut self, plan: &TheoremPlan) {
-        let message = format!("`{}` holds in all {} of the model; no proof", plan.name, self.check.states());
+        let message = format!("`{}` holds in {} of the model; no proof", plan.name, self.check.all_states());
         let error = Diagnostic::error(Code("not-honored"), message, plan.span, "checked on the model only");
         self.fail(error.help("`no-liveness-proof` shows where the proof for all sizes gets stuck"));
     }

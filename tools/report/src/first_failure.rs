@@ -48,12 +48,23 @@ pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Fi
         let _ = writeln!(out, "`-v` shows {}", engine::wording::counted(findings.len(), "more finding"));
     }
 
-    let notes = run.front.decomposition.iter().flat_map(|it| &it.tree.notes);
-    let of_inference = notes.clone().filter(|note| note.starts_with(INFERENCE));
+    let mut notes = run.front.decomposition.iter().flat_map(|it| &it.tree.notes);
+    out.extend(notes.clone().filter(|note| note.starts_with(INFERENCE)).map(|note| format!("{note}\n")));
     // Each family of models has a list of open steps, and the first is that of the configured one.
-    let open_steps = notes.filter(|note| note.starts_with(OPEN_STEPS)).take(1);
-    out.extend(of_inference.chain(open_steps).map(|note| format!("{note}\n")));
+    if let Some(steps) = notes.find_map(|note| note.strip_prefix(OPEN_STEPS)) {
+        write_first_open_step(out, steps);
+    }
     first
+}
+
+/// Writes the first step at which the kernel's search has stopped, and the number of the others. Each has a line.
+fn write_first_open_step(out: &mut String, steps: &str) {
+    let mut steps = steps.trim_start().lines();
+    let _ = write!(out, "the kernel's search stops for {}", steps.next().unwrap_or_default());
+    if let n_others @ 1.. = steps.count() {
+        let _ = write!(out, " (`-v` shows {n_others} more)");
+    }
+    out.push('\n');
 }
 
 /// Writes the headline of the first diagnostic with each code, and the number of the others.

@@ -8,11 +8,17 @@ use engine::exit::ExitStatus;
 use engine::model::CheckEnd;
 use engine::scope::Scopes;
 use engine::verdict::{TheoremStatus, TheoremVerdict};
-use engine::wording::counted;
+use engine::wording::{counted, listed, listed_up_to};
+use indexmap::IndexMap;
 use lang::diag::{Code, Diagnostic};
 use vcgen::obligation::TheoremPlan;
 
 use crate::text::status_label;
+
+/// The most rows that a short report keeps apart. More would push the obstacle and the next step off the screen.
+const MAX_ROWS: usize = 10;
+/// The most names in a shared row of the module's own theorems. The configured properties are all named.
+const MAX_THEOREM_NAMES: usize = 3;
 
 /// The theorems that a report shows and counts: all but the proved ones of a library that the user has not written.
 pub(crate) fn own_theorems(run: &Run) -> Vec<(&TheoremPlan, &TheoremVerdict)> {
@@ -58,15 +64,45 @@ impl<'r> Rows<'r> {
                 .unwrap_or_default();
             let _ = write!(out, " ({}{method})", counted(verdict.needed.len(), "obligation"));
         }
-        if let Some(scope) =
-            self.scopes.as_ref().filter(|_| is_proved).and_then(|scopes| scopes.of_theorem(plan.fact))
-        {
-            let _ = write!(out, ", {}", scope.partial_text());
+        let _ = writeln!(out, "{}", self.qualifications(plan, &verdict.status));
+    }
+
+    /// Writes the rows of a short report. If there are many, the theorems with the same result share one.
+    pub(crate) fn write_short(&self, out: &mut String) {
+        let mut theorems = own_theorems(self.run);
+        theorems.retain(|(_, verdict)| verdict.status != TheoremStatus::NotSelected);
+        if theorems.len() <= MAX_ROWS {
+            for (plan, verdict) in theorems {
+                self.write(out, plan, verdict);
+            }
+            return;
         }
-        if let Some(result) = self.result_in_model(plan, &verdict.status) {
-            let _ = write!(out, "; {result}");
+
+        let (mut properties, mut others) = (IndexMap::new(), IndexMap::new());
+        for (plan, verdict) in theorems {
+            let is_configured = self.run.front.model.as_ref().is_some_and(|it| it.is_configured(&plan.name));
+            let rows: &mut IndexMap<String, Vec<String>> =
+                if is_configured { &mut properties } else { &mut others };
+            let result =
+                format!("{}{}", status_label(&verdict.status), self.qualifications(plan, &verdict.status));
+            rows.entry(result).or_default().push(plan.name.clone());
         }
-        out.push('\n');
+        for (result, names) in properties {
+            let _ = writeln!(out, "{}: {result}", listed(&names));
+        }
+        for (result, names) in others {
+            let _ = writeln!(out, "{}: {result}", listed_up_to(&names, MAX_THEOREM_NAMES));
+        }
+    }
+
+    /// The end of a row: the scope of a proof, or else the result of the model check.
+    fn qualifications(&self, plan: &TheoremPlan, status: &TheoremStatus) -> String {
+        if *status == TheoremStatus::Proved {
+            let scope = self.scopes.as_ref().and_then(|scopes| scopes.of_theorem(plan.fact));
+            scope.map(|scope| format!(", {}", scope.partial_text())).unwrap_or_default()
+        } else {
+            self.result_in_model(plan, status).map(|result| format!("; {result}")).unwrap_or_default()
+        }
     }
 
     /// What the model check has shown of a property without a proof.

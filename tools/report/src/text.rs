@@ -79,9 +79,11 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
         if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
             let _ = writeln!(out, "{}: module {}\n", run.front.file.display(), run.front.ast.name.text);
             let rows = Rows::new(run);
-            for (plan, verdict) in own_theorems(run) {
-                rows.write(&mut out, plan, verdict);
-                if !is_short {
+            if is_short {
+                rows.write_short(&mut out);
+            } else {
+                for (plan, verdict) in own_theorems(run) {
+                    rows.write(&mut out, plan, verdict);
                     write_details(&mut out, decomposition, proof, plan, verdict, style);
                 }
             }
@@ -609,6 +611,9 @@ fn next_step(run: &Run, request: &Request, (idx, priority): (ObligationIdx, Prio
     let obligation = &tree.obligations[idx];
     let is_induction = matches!(obligation.kind, ObligationKind::Consecution { .. });
     let has_inferred = run.model.is_some() && tree.notes.iter().any(|note| note.starts_with(INFERENCE));
+    // A further conjunct cannot help to prove that the others hold initially.
+    let may_lack_conjuncts = obligation.kind != ObligationKind::Initiation;
+    let has_apalache_options = !request.apalache.arguments().is_empty();
     let command = |prefix: &str| request.command(prefix, &run.front.file);
 
     Some(match priority {
@@ -617,16 +622,18 @@ fn next_step(run: &Run, request: &Request, (idx, priority): (ObligationIdx, Prio
             format!("exclude the trace with an `ASSUME`, or weaken the property, then `{}`", command(""))
         }
         Priority::Counterexample | Priority::Undecided
-            if !request.apalache.arguments().is_empty()
-                || (has_inferred && request.invariants.is_empty()) =>
+            if may_lack_conjuncts
+                && (has_apalache_options || (has_inferred && request.invariants.is_empty())) =>
         {
             conjuncts_step(run, request)?
         }
         Priority::Counterexample if is_induction => {
             format!("`{}` searches for the missing conjuncts", command("infer "))
         }
-        // `explain` has no `--invariant`.
-        Priority::Counterexample | Priority::Undecided if request.invariants.is_empty() => {
+        // `explain` has neither `--invariant` nor the options of Apalache.
+        Priority::Counterexample | Priority::Undecided
+            if request.invariants.is_empty() && !has_apalache_options =>
+        {
             let explain = format!("explain {} ", crate::shell_quote(&obligation.id));
             format!("`{}` shows the goal and its hypotheses", command(&explain))
         }
