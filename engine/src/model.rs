@@ -183,7 +183,8 @@ impl ModelCheck {
 
     /// The result as a clause.
     pub fn summary(&self) -> String {
-        let (states, all) = (self.states(), self.all_states());
+        let states = self.states();
+        let all = self.all_states();
         match &self.end {
             CheckEnd::Complete if !self.liveness.is_empty() => {
                 format!("every configured invariant and property holds in {all} of the model")

@@ -78,7 +78,8 @@ impl<'r> Rows<'r> {
             return;
         }
 
-        let (mut properties, mut others) = (IndexMap::new(), IndexMap::new());
+        let mut properties = IndexMap::new();
+        let mut others = IndexMap::new();
         for (plan, verdict) in theorems {
             let is_configured = self.run.front.model.as_ref().is_some_and(|it| it.is_configured(&plan.name));
             let rows: &mut IndexMap<String, Vec<String>> =
