@@ -49,7 +49,7 @@ runs:
         sources=$(find . -name .git -prune -o -name target -prune -o -type f -exec cksum {} + | LC_ALL=C sort)
         echo "key=paxprove-${ImageOS:-$RUNNER_OS}-$RUNNER_ARCH-$(git hash-object --stdin <<< "$sources")" >> "$GITHUB_OUTPUT"
 
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       id: restore
       if: inputs.package == ''
       with:
@@ -67,7 +67,7 @@ runs:
         cp -RP "$XDG_DATA_HOME"/paxprove/z3-*/*/libz3* "$RUNNER_TEMP/paxprove/bin"
 
     # This comes before the run, so that a model that fails does not cost the build.
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: inputs.package == '' && steps.restore.outputs.cache-hit != 'true'
       with:
         path: ${{ runner.temp }}/paxprove

@@ -3,6 +3,9 @@
 use std::env;
 use std::process::Command;
 
+// See NOTE(one build) in `Cargo.toml`.
+use syn as _;
+
 #[path = "../engine/build/find_z3.rs"]
 mod find_z3;
 

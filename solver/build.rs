@@ -6,19 +6,13 @@
 //! `cargo install` loads it from there on every start, so it must outlive `target/` and the user's cache.
 
 use std::env;
-use std::ffi::OsString;
+use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The version that proofs and costs are pinned to.
-const PINNED: &str = "4.16.0";
-/// The oldest version that has every function that the bindings call.
-const OLDEST_SYSTEM: [u32; 3] = [4, 13, 3];
-/// The hash of the current encoding sources, and the hash of an earlier version that gave Z3 the same terms.
-/// Mapping one to the other keeps users' caches valid. Any other change to
-/// those sources gives a new encoding hash.
-const SAME_ENCODING: (&str, &str) = ("f87dfe1051e812df", "1ed3e55fe915b875");
+const PINNED: &str = "5.5.0";
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 fn main() {
@@ -33,7 +27,7 @@ fn main() {
     let system = env::var_os("CARGO_FEATURE_SYSTEM_Z3").is_some();
     let (method, linked) = match (vendored, system) {
         (false, false) => ("prebuilt", link_prebuilt()),
-        (true, false) => ("vendored", check_compiler()),
+        (true, false) => ("vendored", link_vendored()),
         (false, true) => ("system", link_system()),
         (true, true) => {
             ("none", Err("the features `vendored` and `system-z3` exclude each other".to_owned()))
@@ -61,9 +55,7 @@ fn encoding() -> std::io::Result<String> {
         hasher.update(&text);
     }
     println!("cargo::rerun-if-changed=src/z3");
-    let hash = hasher.finalize().to_hex();
-    let (text, known_as) = SAME_ENCODING;
-    Ok(if hash.starts_with(text) { known_as } else { &hash[..16] }.to_owned())
+    Ok(hasher.finalize().to_hex()[..16].to_owned())
 }
 
 /// Fails the build, reporting the problem and the other ways to obtain Z3.
@@ -71,8 +63,9 @@ fn fail(problem: &str) {
     let methods = [
         "the default: the prebuilt library out of the wheel `z3-solver` (needs python3 and the package index that pip \
          is configured for; offline, set PAXPROVE_Z3_WHEEL to the path of the wheel)",
-        "--features vendored: Z3 built from source (needs CMake and GCC 13 or Clang 17; takes long)",
-        "--features system-z3: the library that pkg-config finds (needs 4.13.3 or newer)",
+        "--features vendored: Z3 built from source (needs python3, the same index, CMake 3.26, and GCC 13 or Clang 17; \
+         takes long)",
+        "--features system-z3: the library that pkg-config finds (needs that version or a later one)",
     ];
     println!("cargo::error=Z3 {PINNED} cannot be linked: {}", problem.replace('\n', " "));
     for method in methods {
@@ -102,13 +95,11 @@ fn link_prebuilt() -> Result<(), String> {
     }
 
     let subfolder = format!("paxprove/z3-{PINNED}/{system}-{machine}");
-    let data = user_folder("XDG_DATA_HOME", ".local/share");
-    let folder =
-        data.ok_or("there is no home folder: set XDG_DATA_HOME to an absolute path")?.join(&subfolder);
+    let folder = data_folder()
+        .ok_or("there is no home folder: set XDG_DATA_HOME to an absolute path")?
+        .join(subfolder);
     if !folder.join(library).is_file() {
-        // Versions before 0.1.0 keep their download in the cache folder.
-        let cached = user_folder("XDG_CACHE_HOME", ".cache").map(|cache| cache.join(&subfolder));
-        fetch(&folder, &system, &machine, cached)?;
+        fetch(&[folder.as_os_str(), system.as_ref(), machine.as_ref()])?;
     }
     println!("cargo::rerun-if-changed={}", folder.join(library).display());
 
@@ -120,22 +111,23 @@ fn link_prebuilt() -> Result<(), String> {
     Ok(())
 }
 
-/// An XDG base directory: the value of `variable`, or else `default` below the home folder. Windows has one
-/// folder for all local data instead.
-fn user_folder(variable: &str, default: &str) -> Option<PathBuf> {
+/// The user's data folder. Windows has one folder for all local data.
+fn data_folder() -> Option<PathBuf> {
     let absolute = |name: &str| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let usual =
-        if cfg!(windows) { absolute("LOCALAPPDATA") } else { absolute("HOME").map(|it| it.join(default)) };
-    absolute(variable).or(usual)
+    let usual = if cfg!(windows) {
+        absolute("LOCALAPPDATA")
+    } else {
+        absolute("HOME").map(|it| it.join(".local/share"))
+    };
+    absolute("XDG_DATA_HOME").or(usual)
 }
 
-/// Installs the library in `folder`: a copy of the one in `cached` if there is one, and otherwise a download.
-fn fetch(folder: &Path, system: &str, machine: &str, cached: Option<PathBuf>) -> Result<(), String> {
+/// Runs the script that downloads Z3.
+fn fetch(arguments: &[&OsStr]) -> Result<(), String> {
     let script = Path::new(&env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join("fetch_z3.py");
-    let arguments: [OsString; 4] = [script.into(), folder.into(), system.into(), machine.into()];
     let output = Command::new(PYTHON)
+        .arg(script)
         .args(arguments)
-        .args(cached)
         .output()
         .map_err(|error| format!("{PYTHON}, which fetches it, does not start: {error}"))?;
     if output.status.success() {
@@ -202,8 +194,42 @@ fn run_time_path(folder: &Path) {
     println!("cargo::rustc-link-arg=-Wl,-rpath,{}", folder.display());
 }
 
-/// Checks early that Z3 can be built from source. Another package does the build, but it fails late and does
-/// not mention the alternatives.
+/// Builds the pinned version from its source, and links it statically. The feature `vendored` of the bindings would
+/// build whichever version their own crate of sources has.
+fn link_vendored() -> Result<(), String> {
+    println!("cargo::rerun-if-env-changed=PAXPROVE_Z3_SOURCE");
+    check_compiler()?;
+    let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default());
+    let source = out.join("source");
+    if !source.is_dir() {
+        fetch(&[source.as_os_str(), "source".as_ref()])?;
+    }
+
+    #[cfg(feature = "vendored")]
+    cmake::Config::new(&source)
+        .profile("Release")
+        .define("BUILD_SHARED_LIBS", "OFF")
+        .define("CMAKE_INSTALL_LIBDIR", "lib")
+        .define("Z3_BUILD_EXECUTABLE", "OFF")
+        .define("Z3_BUILD_TEST_EXECUTABLES", "OFF")
+        .define("Z3_ENABLE_EXAMPLE_TARGETS", "OFF")
+        .define("Z3_INCLUDE_GIT_DESCRIBE", "OFF")
+        .define("Z3_INCLUDE_GIT_HASH", "OFF")
+        .build();
+
+    println!("cargo::rustc-link-search=native={}", out.join("lib").display());
+    if env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|it| it == "msvc") {
+        return Ok(());
+    }
+    // The bindings, which call the library, come after this package on the linker's command line.
+    println!("cargo::rustc-link-lib=static:+whole-archive,-bundle=z3");
+    // The workspace stops the bindings from linking the C++ library, which only a static Z3 needs.
+    let is_macos = env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "macos");
+    println!("cargo::rustc-link-lib={}", if is_macos { "c++" } else { "stdc++" });
+    Ok(())
+}
+
+/// Checks that Z3 can be built from source. The build would fail late, and not mention the alternatives.
 fn check_compiler() -> Result<(), String> {
     println!("cargo::rerun-if-env-changed=CXX");
     let cmake = Command::new("cmake").arg("--version").output();
@@ -216,9 +242,6 @@ fn check_compiler() -> Result<(), String> {
         .map_err(|error| format!("{}: {error}", program.display()))?;
     let output = Command::new(&compiler).args(["-std=c++20", "-fsyntax-only"]).arg(&program).output();
     if output.is_ok_and(|output| output.status.success()) {
-        // The workspace stops the bindings from linking the C++ library, which only a static Z3 needs.
-        let macos = env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "macos");
-        println!("cargo::rustc-link-lib={}", if macos { "c++" } else { "stdc++" });
         Ok(())
     } else {
         Err(format!("the compiler `{}` lacks C++20's <format>", compiler.display()))
@@ -229,9 +252,9 @@ fn check_compiler() -> Result<(), String> {
 fn link_system() -> Result<(), String> {
     println!("cargo::rerun-if-env-changed=PKG_CONFIG_PATH");
     let version = pkg_config("--modversion")?;
-    let numbers: Vec<u32> = version.split('.').map_while(|part| part.parse().ok()).collect();
-    if numbers.as_slice() < OLDEST_SYSTEM.as_slice() {
-        return Err(format!("pkg-config finds version {version}, which is older than 4.13.3"));
+    let numbers = |text: &str| text.split('.').map_while(|part| part.parse().ok()).collect::<Vec<u32>>();
+    if numbers(&version) < numbers(PINNED) {
+        return Err(format!("pkg-config finds the older version {version}"));
     }
     let folder = PathBuf::from(pkg_config("--variable=libdir")?);
     println!("cargo::rustc-link-search=native={}", folder.display());

@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""Puts the pinned Z3 library into a directory: usage `fetch_z3.py DIRECTORY SYSTEM MACHINE [CACHED]`.
+"""Puts the pinned Z3 into a directory.
 
-If the directory CACHED holds an earlier download, the library is copied from there; the original stays, since
-other programs may load it. Otherwise it is taken out of the wheel `z3-solver`, whose hash is checked.
-The wheel comes from the file that PAXPROVE_Z3_WHEEL names, or else from the package index that pip is
+    fetch_z3.py DIRECTORY SYSTEM MACHINE    the library, out of the wheel `z3-solver`
+    fetch_z3.py DIRECTORY source            the source, out of the source distribution of that package
+
+The hash of either is checked.
+It comes from the file that PAXPROVE_Z3_WHEEL or PAXPROVE_Z3_SOURCE names, or else from the package index that pip is
 configured for: through pip where there is one, and otherwise by reading the index ourselves, since a bare
 Python may come without pip. Only the standard library is used. Nothing is left behind on failure.
 """
@@ -24,35 +26,41 @@ import tempfile
 import urllib.parse
 import urllib.request
 import zipfile
+from collections.abc import Callable
 from typing import Any
 
-VERSION = "4.16.0.0"
+VERSION = "5.5.0.0"
 DEFAULT_INDEX = "https://pypi.org/simple"
 
 # (system, machine) -> platform tag of the wheel, hash of the wheel, file of the library.
-# macOS on x86-64 is missing because the wheel with that tag contains an arm64 library.
 WHEELS = {
     ("linux", "x86_64"): (
         "manylinux_2_27_x86_64",
-        "afae2551f795670f0522cfce82132d129c408a2694adff71eb01ba0f2ece44f9",
+        "fd14a8733748c4e5a6f8aa458ab592753436c97ee0900a17bcfd6f618bc7d060",
         "libz3.so",
     ),
     ("linux", "aarch64"): (
         "manylinux_2_38_aarch64",
-        "358648c3b5ef82b9ec9a25711cf4fc498c7881f03a9f4a2ea6ffa9304ca65d94",
+        "c5b8e9128dc835a341ab603541e8439af2c8643ee90900f77dc37e8edd6442f4",
         "libz3.so",
     ),
     ("macos", "aarch64"): (
-        "macosx_15_0_arm64",
-        "cc52843cfdd3d3f2cd24bedc62e71c18af8c8b7b23fb05e639ab60b01b5f8f2f",
+        "macosx_13_0_arm64",
+        "e891d3a0e31f5899d3beed8345b4565787cb59d9e2bb205ec86a776674096e89",
+        "libz3.dylib",
+    ),
+    ("macos", "x86_64"): (
+        "macosx_13_0_x86_64",
+        "a48f023c77cbd15a9b1a91289e72a4cf186670478a06434e1bc77c98c76b2374",
         "libz3.dylib",
     ),
     ("windows", "x86_64"): (
         "win_amd64",
-        "eb5df383cb6a3d6b7767dbdca348ac71f6f41e82f76c9ac42002a1f55e35f462",
+        "da263914d924fae7893d4c85a6fcecfe5fd114a6db44919d38ed7b7ff7efef5c",
         "libz3.dll",
     ),
 }
+SOURCE_HASH = "9dcffbd8f18f12307611d484d37eb562dacb2c7bb2df3fedbc93e9c61ed1c915"
 # The modification time of the library, in seconds since 1970. Cargo watches the file, and would build everything
 # that uses Z3 a second time if it were newer than the start of the build that fetched it.
 MODIFIED = 1_000_000_000
@@ -63,7 +71,24 @@ class Failure(Exception):
 
 
 def main() -> None:
-    directory, system, machine, *cached = sys.argv[1:]
+    directory, *what = sys.argv[1:]
+    if what == ["source"]:
+        install_source(directory)
+    else:
+        install_library(directory, *what)
+
+
+def install_source(directory: str) -> None:
+    """Creates the directory, with Z3's `CMakeLists.txt` at its top."""
+    name = f"z3_solver-{VERSION}"
+    with tempfile.TemporaryDirectory(prefix="fetch-", dir=os.path.dirname(directory)) as scratch:
+        # pip would run the package's build script to download its source.
+        archive = obtain(scratch, f"{name}.tar.gz", SOURCE_HASH, "PAXPROVE_Z3_SOURCE", [without_pip])
+        shutil.unpack_archive(archive, scratch, "gztar")
+        os.replace(os.path.join(scratch, name, "core"), directory)
+
+
+def install_library(directory: str, system: str, machine: str) -> None:
     if (system, machine) not in WHEELS:
         raise Failure(f"there is no prebuilt Z3 for {system} on {machine}")
     tag, expected, library = WHEELS[system, machine]
@@ -71,10 +96,7 @@ def main() -> None:
     os.makedirs(directory, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="fetch-", dir=directory) as scratch:
         fresh = os.path.join(scratch, library)
-        if cached and os.path.isfile(os.path.join(cached[0], library)):
-            shutil.copyfile(os.path.join(cached[0], library), fresh)
-        else:
-            extract(obtain(scratch, tag, expected), f"z3/lib/{library}", fresh)
+        extract(obtain_wheel(scratch, tag, expected), f"z3/lib/{library}", fresh)
         if system == "macos":
             set_install_name(fresh)
 
@@ -106,24 +128,28 @@ def major_minor(version: str) -> list[int]:
     return [int(part) for part in f"{version}.0".split(".")[:2]]
 
 
-def obtain(scratch: str, tag: str, expected: str) -> str:
-    """The path of a wheel whose hash is the expected one."""
-    given = os.environ.get("PAXPROVE_Z3_WHEEL")
+def obtain_wheel(scratch: str, tag: str, expected: str) -> str:
+    name = f"z3_solver-{VERSION}-py3-none-{tag}.whl"
+    return obtain(scratch, name, expected, "PAXPROVE_Z3_WHEEL", [with_pip, without_pip])
+
+
+def obtain(scratch: str, name: str, expected: str, variable: str, ways: list[Callable[[str, str], str]]) -> str:
+    """The path of a file whose hash is the expected one: that which the variable names, or else a download."""
+    given = os.environ.get(variable)
     if given:
         if not os.path.isfile(given):
-            raise Failure(f"PAXPROVE_Z3_WHEEL names {given}, which is not a file")
+            raise Failure(f"{variable} names {given}, which is not a file")
         verify(given, expected)
         return given
-    name = f"z3_solver-{VERSION}-py3-none-{tag}.whl"
     problems = []
-    for way in (with_pip, without_pip):
+    for way in ways:
         try:
-            wheel = way(scratch, tag, name)
+            path = way(scratch, name)
         except (Failure, OSError, ValueError, subprocess.SubprocessError) as error:
             problems.append(f"{way.__name__.replace('_', ' ')}: {error}")
             continue
-        verify(wheel, expected)
-        return wheel
+        verify(path, expected)
+        return path
     raise Failure(f"could not get {name}: " + "; ".join(problems))
 
 
@@ -136,7 +162,8 @@ def verify(path: str, expected: str) -> None:
         raise Failure(f"{path} has sha256 {digest.hexdigest()}, but {expected} is expected")
 
 
-def with_pip(scratch: str, tag: str, name: str) -> str:
+def with_pip(scratch: str, name: str) -> str:
+    tag = os.path.splitext(name)[0].rpartition("-")[2]
     command = [sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", "--only-binary=:all:"]
     command += ["--platform", tag, "--dest", scratch, f"z3-solver=={VERSION}"]
     done = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, check=False)
@@ -147,7 +174,7 @@ def with_pip(scratch: str, tag: str, name: str) -> str:
     return path
 
 
-def without_pip(scratch: str, _tag: str, name: str) -> str:
+def without_pip(scratch: str, name: str) -> str:
     """Reads the index by itself, as pip would."""
     settings = pip_settings()
     context = ssl.create_default_context(cafile=settings.get("cert") or None)
@@ -175,11 +202,11 @@ def pages(settings: dict[str, str]) -> list[str]:
 
 
 def find(page: str, name: str, context: ssl.SSLContext, timeout: float) -> str:
-    """The address of the wheel `name` as `page` gives it."""
+    """The address of the file `name` as `page` gives it."""
     folder = re.sub("^file://", "", page)
     if os.path.isdir(folder):
         if not os.path.isfile(os.path.join(folder, name)):
-            raise Failure("the wheel is not there")
+            raise Failure("the file is not there")
         return "file://" + urllib.request.pathname2url(os.path.abspath(os.path.join(folder, name)))
     if "://" not in page:
         raise Failure("no such folder")
@@ -191,7 +218,7 @@ def find(page: str, name: str, context: ssl.SSLContext, timeout: float) -> str:
         target: str = urllib.parse.urljoin(base, link)
         if urllib.parse.unquote(urllib.parse.urlparse(target).path).endswith("/" + name):
             return target.split("#")[0]
-    raise Failure("the wheel is not there")
+    raise Failure("the file is not there")
 
 
 class Links(html.parser.HTMLParser):
@@ -285,7 +312,8 @@ def set_install_name(path: str) -> None:
 def link_soname(path: str) -> str:
     """Returns a new link beside a library: the linker looks for the plain name, the loader for the soname."""
     stem, suffix = os.path.splitext(path)
-    alias = f"{path}.4.16" if suffix == ".so" else f"{stem}.4.16{suffix}"
+    series = ".".join(VERSION.split(".")[:2])
+    alias = f"{path}.{series}" if suffix == ".so" else f"{stem}.{series}{suffix}"
     os.symlink(os.path.basename(path), alias)
     return alias
 

@@ -97,13 +97,13 @@ fn unchanged_source_has_unchanged_cost() {
 
 /// Builds a module with a chain of links long enough that extra assumptions measurably raise the cost.
 fn chain(facts: &str) -> String {
-    let names: Vec<String> = (0..20).map(|number| format!("a{number}")).collect();
+    let names: Vec<String> = (0..30).map(|number| format!("a{number}")).collect();
     let links: Vec<String> = names.windows(2).map(|pair| format!("Link({}, {})", pair[0], pair[1])).collect();
     format!(
         "---- MODULE Chain ----\nCONSTANTS Node, Leads\nLink(x, y) == <<x, y>> \\in Leads\n\
          ASSUME Transitive == \\A x, y, z \\in Node : Link(x, y) /\\ Link(y, z) => Link(x, z)\n{facts}\
          LEMMA Short == \\A x, y \\in Node : Link(x, y) /\\ Link(y, x) => Link(x, x)\n\
-         LEMMA Long == \\A {} \\in Node : {} => Link(a0, a19)\n====\n",
+         LEMMA Long == \\A {} \\in Node : {} => Link(a0, a29)\n====\n",
         names.join(", "),
         links.join(" /\\ ")
     )

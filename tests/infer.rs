@@ -139,7 +139,6 @@ fn invariants_of_larger_specs_are_inferred_again() {
 }
 
 /// Removes the invariants of the `expected` specs, which must be found again. With a time limit, tries all specs.
-#[expect(clippy::print_stdout, reason = "`cargo xtask infer` shows the table")]
 fn infer_removed_invariants(expected: &[&str], time_limit: Option<Duration>) {
     println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
     let mut missing = expected.to_vec();

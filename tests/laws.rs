@@ -7,7 +7,7 @@ use tests::{read, root};
 
 /// The groups of a module like [`vcgen::LAWS`] that do not evaluate to true.
 fn false_groups(laws: &str) -> Vec<String> {
-    let names = laws.lines().filter_map(|line| line.strip_prefix("ASSUME ")?.strip_suffix(" =="));
+    let names = laws.lines().filter_map(|line| line.strip_circumfix("ASSUME ", " =="));
     let finite = laws
         .replace("CONSTANTS Element, Other", "Element == {\"a\", \"b\", \"c\"}\nOther == {0, 1}")
         .replace("\\in Int ", "\\in -4..7 ")

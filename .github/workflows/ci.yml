@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 120
     env:
       # Pinned, because each release of Clippy adds lints, and warnings are errors.
-      RUSTUP_TOOLCHAIN: "1.95.0"
+      RUSTUP_TOOLCHAIN: "1.100.1"
       CARGO_INCREMENTAL: "0"
     steps:
       - uses: actions/checkout@v7
@@ -34,8 +34,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
-      # The minimum Rust version, `rust-version` in Cargo.toml.
-      RUSTUP_TOOLCHAIN: "1.88.0"
+      RUSTUP_TOOLCHAIN: "1.100.1"
     steps:
       - uses: actions/checkout@v7
       - name: Install Rust

@@ -17,7 +17,7 @@ jobs:
       matrix:
         task: [long, large]
     env:
-      RUSTUP_TOOLCHAIN: "1.95.0"
+      RUSTUP_TOOLCHAIN: "1.100.1"
       CARGO_INCREMENTAL: "0"
     steps:
       - uses: actions/checkout@v7

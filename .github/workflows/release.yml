@@ -21,13 +21,13 @@ jobs:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 90
     env:
-      RUSTUP_TOOLCHAIN: "1.95.0"
+      RUSTUP_TOOLCHAIN: "1.100.1"
       XDG_DATA_HOME: ${{ github.workspace }}/target/data
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.12"
+          python-version: "3.14"
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update
       - run: cargo test --locked -p platform
@@ -41,16 +41,6 @@ jobs:
           name: packages-${{ matrix.system }}
           path: dist/
           if-no-files-found: error
-
-  oldest-rust:
-    runs-on: ubuntu-24.04
-    steps:
-      - uses: actions/checkout@v7
-      - name: Type-check with the oldest supported Rust
-        run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal --no-self-update
-          cargo "+$version" check --locked
 
   action:
     strategy:
@@ -87,7 +77,7 @@ jobs:
 
   draft:
     if: github.ref_type == 'tag'
-    needs: [package, oldest-rust, action, action-with-package]
+    needs: [package, action, action-with-package]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -869,7 +869,7 @@ mod tests {
     #[test]
     fn defaults_match_the_engine() {
         let solving = Cli::try_parse_from(["paxprove", "a.pax"]).unwrap().prove.solving;
-        assert!(solving.only.is_empty());
+        assert_eq!(solving.only, [""; 0]);
         assert_eq!(solving.options(), Options::default());
     }
 }

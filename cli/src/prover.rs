@@ -16,8 +16,10 @@ pub fn session(supervisor: &Supervisor, options: Options, cache: Option<Cache>) 
     Ok(Session::new(options, worker_command()?, cache))
 }
 
-/// Returns the command that starts a solver worker.
+/// Returns the command that starts a solver worker. It fails if the wrong Z3 is loaded, which a worker would report only
+/// at the first query, after the searches that come before it.
 pub fn worker_command() -> Result<WorkerCommand> {
+    solver::z3::check_version()?;
     let program = std::env::current_exe().context("cannot locate the paxprove executable")?;
     Ok(WorkerCommand { program, args: vec!["solve-worker".to_owned()] })
 }

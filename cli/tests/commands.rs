@@ -294,3 +294,30 @@ fn strategies_are_logged_at_the_second_level_of_verbosity() {
     assert!(log("-vv").contains("step: first pass"));
     assert!(!log("-v").contains("task:"));
 }
+
+/// The library is another only in its version, which a preloaded one reports in its place.
+#[test]
+#[cfg(all(target_os = "linux", not(feature = "vendored")))]
+fn a_wrong_z3_is_reported_before_any_work() {
+    let folder = program::empty_folder("wrong-z3");
+    std::fs::write(folder.join("z3.c"), r#"const char *Z3_get_full_version() { return "4.16.0.0"; }"#)
+        .unwrap();
+    let mut compiler = Command::new("cc");
+    assert!(
+        compiler.args(["-shared", "-o", "z3.so", "z3.c"]).current_dir(&folder).status().unwrap().success()
+    );
+
+    let run = |args: &[&str]| {
+        let mut command = program::fresh_command(args);
+        command.current_dir(program::root()).env("LD_PRELOAD", folder.join("z3.so")).output().unwrap()
+    };
+    // The model check of this module would find a violation, and need no solver.
+    let lock = "examples/Lock.tla";
+    for args in [&[lock][..], &["examples"], &["try", lock, "TRUE"], &["infer", lock], &["doctor"]] {
+        let output = run(args);
+        let error = String::from_utf8_lossy(&output.stderr);
+        assert!(error.contains("but the library loaded at run time is 4.16.0.0"), "{args:?}: {output:?}");
+        assert!(output.status.code() == Some(2) && output.stdout.is_empty(), "{args:?}: {output:?}");
+    }
+    assert_eq!(run(&["model-check", lock]).status.code(), Some(1));
+}

@@ -59,7 +59,7 @@ fn the_github_step_summary_is_appended() {
         let mut command = program::command(&[&file, "--format", "github", "--no-kernel"]);
         let output = command.env("GITHUB_STEP_SUMMARY", &summary).output().expect("the program runs");
         assert_eq!(output.status.code(), Some(0));
-        assert!(output.stdout.is_empty());
+        assert_eq!(output.stdout, b"");
     }
     let text = std::fs::read_to_string(&summary).expect("a file");
     assert!(text.starts_with("before\n### paxprove\n"), "{text}");

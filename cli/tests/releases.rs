@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::program::{command, empty_folder, root, run_in};
 
 /// The commits of the releases, oldest first.
-const RELEASES: [&str; 5] = ["18959fb", "b3afc58", "4514686", "0f3b3811", "792cc153"];
+const RELEASES: [&str; 6] = ["18959fb", "b3afc58", "4514686", "0f3b3811", "792cc153", "68341876"];
 
 fn stored(release: &str) -> PathBuf {
     root().join("tests/releases").join(release)
@@ -73,6 +73,42 @@ fn saved_runs_are_merged() {
 }
 
 #[test]
+fn the_saved_results_of_another_solver_are_not_used() {
+    let report = succeed("68341876", &["merge", "voting.run", "-v"]);
+    assert!(report.contains("note: these runs have the results of Z3 4.16.0.0 "), "{report}");
+    assert!(report.contains("solver results: 0 cached, "), "{report}");
+
+    let saved = empty_folder("steps").join("steps.run").display().to_string();
+    succeed("68341876", &["prove", "specs/SquaresProof.tla", "--require-steps", "--save", &saved]);
+    let asks_the_solver = |run: &str| succeed("68341876", &["merge", run, "-vv"]).contains("kernel query");
+    assert!(asks_the_solver("steps.run") && !asks_the_solver(&saved));
+}
+
+#[test]
+fn the_cached_results_of_another_solver_are_not_used() {
+    let cache = empty_folder("other-solver").display().to_string();
+    succeed("68341876", &["cache", "import", "cache.archive", "--cache-dir", &cache]);
+
+    let report = succeed("68341876", &["specs/voting.pax", "-v", "--cache", "read", "--cache-dir", &cache]);
+    assert!(report.contains("solver results: 0 cached, ") && !report.contains("corrupt"), "{report}");
+}
+
+#[test]
+fn a_baseline_of_another_solver_guards_its_theorems_but_not_its_costs() {
+    let report = succeed("68341876", &["baseline", "check", "specs/voting.pax"]);
+    assert!(report.contains("recorded with Z3 4.16.0.0 ") && report.contains("costs are not"), "{report}");
+
+    let folder = empty_folder("lost-theorem");
+    for file in ["consensus.pax", "voting.baseline"] {
+        fs::copy(stored("68341876").join("specs").join(file), folder.join(file)).expect("a copy");
+    }
+    let renamed = read("68341876", "specs/voting.pax").replace("THEOREM Consistent", "THEOREM Other");
+    fs::write(folder.join("voting.pax"), renamed).expect("a module");
+    let (code, report) = run_in(&folder, &["baseline", "check", "voting.pax"]);
+    assert!(code == 6 && report.contains("Consistent"), "{report}");
+}
+
+#[test]
 fn a_run_that_was_saved_with_older_standard_modules_is_merged() {
     let (code, text) =
         run_in(&root().join("cli/tests/data/old-library"), &["merge", "sum.run", "--require-complete"]);
@@ -89,7 +125,7 @@ fn baselines_are_compared() {
 
 #[test]
 fn cache_archives_are_imported_whole() {
-    for (release, n_results) in RELEASES.into_iter().zip([36, 37, 52, 69, 280]) {
+    for (release, n_results) in RELEASES.into_iter().zip([36, 37, 52, 69, 280, 280]) {
         let cache = empty_folder(release).display().to_string();
         let report = succeed(release, &["cache", "import", "cache.archive", "--cache-dir", &cache]);
         assert_eq!(report, format!("imported {n_results} results: cache.archive\n"), "{release}");
@@ -105,6 +141,14 @@ fn a_certificate_is_confirmed() {
     }
 }
 
+/// One of its queries needs more than its budget from Z3 5.5.
+#[test]
+fn a_certificate_outlasts_its_solver() {
+    let report =
+        succeed("68341876", &["confirm", "specs/multipaxos.pax", "--certificate", "multipaxos.certificate"]);
+    assert!(report.ends_with("kernel: confirmed 6 of 6 theorems\nCONFIRMED\n"), "{report}");
+}
+
 #[test]
 fn a_baseline_with_a_stored_proof_is_compared() {
     for release in &RELEASES[3..] {
@@ -115,17 +159,16 @@ fn a_baseline_with_a_stored_proof_is_compared() {
 
 #[test]
 fn the_proofs_of_the_kernel_are_compared_and_confirmed() {
-    for module in ["Fees", "SquaresProof"] {
+    for (release, module) in RELEASES[4..].iter().flat_map(|it| [(it, "Fees"), (it, "SquaresProof")]) {
         let spec = format!("specs/{module}.tla");
-        let report = succeed("792cc153", &["baseline", "check", &spec]);
+        let report = succeed(release, &["baseline", "check", &spec]);
         assert!(report.contains("AS RECORDED: "), "{report}");
 
-        let report =
-            succeed("792cc153", &["confirm", &spec, "--certificate", &format!("{module}.certificate")]);
+        let report = succeed(release, &["confirm", &spec, "--certificate", &format!("{module}.certificate")]);
         assert!(report.ends_with("\nCONFIRMED\n"), "{report}");
 
-        let old: Value = serde_json::from_str(&read("792cc153", &format!("{module}.json"))).expect("JSON");
-        assert_eq!(lost_fields("", &old, &json_report("792cc153", &["prove", &spec])), [""; 0], "{module}");
+        let old: Value = serde_json::from_str(&read(release, &format!("{module}.json"))).expect("JSON");
+        assert_eq!(lost_fields("", &old, &json_report(release, &["prove", &spec])), [""; 0], "{module}");
     }
 }
 

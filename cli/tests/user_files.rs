@@ -7,7 +7,6 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use nix::fcntl::{Flock, FlockArg};
 use nix::sys::stat::Mode;
 
 use crate::program::{command, project};
@@ -185,10 +184,11 @@ fn a_state_folder_in_use_is_refused() {
     let folder = walk("locked", FIXED);
     assert_run(&mut command_in(&folder, START), 3, "--max-states");
 
-    let lock = Flock::lock(File::open(folder.join("kept")).unwrap(), FlockArg::LockShared).unwrap();
+    let lock = File::open(folder.join("kept")).unwrap();
+    lock.lock_shared().unwrap();
     assert_run(&mut command_in(&folder, RESUME), 2, "another search is using it");
 
-    drop(lock);
+    lock.unlock().unwrap();
     assert_run(&mut command_in(&folder, RESUME), 0, "50 distinct states");
 }
 

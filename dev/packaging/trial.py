@@ -179,7 +179,7 @@ def install_cpp_runtime(system: pathlib.Path) -> None:
     tag, digest, _ = fetch["WHEELS"]["windows", "x86_64"]
 
     with tempfile.TemporaryDirectory() as scratch:
-        wheel = fetch["obtain"](scratch, tag, digest)
+        wheel = fetch["obtain_wheel"](scratch, tag, digest)
         for name in CPP_RUNTIME:
             library = system / f"{name}.dll"
             library.unlink(missing_ok=True)

@@ -268,7 +268,7 @@ impl<'a> Solving<'a> {
         let make_backend = |worker_idx: usize| self.backends.backend(worker_idx, self.stop);
         let by_index = |round: Option<Round>, open: &[usize]| -> Vec<usize> {
             let ids: Vec<&str> = open.iter().map(|job_idx| names[*job_idx]).collect();
-            let dropped = triage.map(|triage| triage(round, &ids)).unwrap_or_default();
+            let dropped = triage.map_or_default(|triage| triage(round, &ids));
             dropped.into_iter().map(|position| open[position]).collect()
         };
         let triage = triage.map(|_| &by_index as &solver::discharge::Triage<'_>);

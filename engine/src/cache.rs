@@ -78,7 +78,7 @@ pub enum SharedMode {
 const REPORT: &str = "paxprove-report-1";
 
 /// The default time after which an unused entry is evicted.
-pub const MAX_AGE: Duration = Duration::from_secs(30 * 24 * 60 * 60);
+pub const MAX_AGE: Duration = Duration::from_hours(720);
 /// The default size limit of the cache, in bytes.
 pub const MAX_BYTES: u64 = 512 << 20;
 /// The default percentage of cache hits that are solved again for verification.
@@ -205,7 +205,7 @@ impl Cache {
 
     /// Takes the recorded results.
     pub fn take_record(&self) -> BTreeMap<Key, Entry> {
-        self.record.as_ref().map(|record| std::mem::take(&mut *locked(record))).unwrap_or_default()
+        self.record.as_ref().map_or_default(|record| std::mem::take(&mut *locked(record)))
     }
 
     /// The number of results from the cache, and the number from the solver.

@@ -55,15 +55,15 @@ pub fn module_path(argument: &Path) -> PathBuf {
     } else {
         argument.to_owned()
     };
-    let mut candidates = MODULE_EXTENSIONS.iter().map(|extension| append_extension(&stem, extension));
+    let mut candidates = MODULE_EXTENSIONS.iter().map(|extension| stem.with_added_extension(extension));
     candidates.find(|path| path.is_file()).unwrap_or_else(|| argument.to_owned())
 }
 
 /// Sets [`LoadedModule::configuration`] for the module in `file`; `explicit` is the argument of `--config`.
 pub fn attach(loaded: &mut LoadedModule, file: &Path, explicit: Option<&Path>) {
     let path = match explicit {
-        Some(path) if !path.exists() && append_extension(path, "cfg").is_file() => {
-            Some(append_extension(path, "cfg"))
+        Some(path) if !path.exists() && path.with_added_extension("cfg").is_file() => {
+            Some(path.with_added_extension("cfg"))
         }
         Some(path) => Some(path.to_owned()),
         None => Some(file.with_extension("cfg")).filter(|path| path.is_file()),
@@ -191,7 +191,7 @@ fn read_embedded(loaded: &mut LoadedModule) -> Option<(FileId, Checked<Config>)>
 /// other modules are listed only if the module has nothing to prove.
 fn other_configurations(loaded: &LoadedModule, file: &Path) -> Option<Diagnostic> {
     let folder = file.parent().filter(|_| file.is_file())?;
-    let entries = fs::read_dir(if folder.as_os_str().is_empty() { Path::new(".") } else { folder }).ok()?;
+    let entries = fs::read_dir(if folder.is_empty() { Path::new(".") } else { folder }).ok()?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| folder.join(entry.file_name())).collect();
     paths.retain(|path| has_extension(path, "cfg"));
     paths.sort();
@@ -222,11 +222,4 @@ pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
 /// Whether a path has the extension of a module.
 pub fn is_module(path: &Path) -> bool {
     MODULE_EXTENSIONS.iter().any(|extension| has_extension(path, extension))
-}
-
-/// The path with one more extension.
-fn append_extension(path: &Path, extension: &str) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(format!(".{extension}"));
-    name.into()
 }

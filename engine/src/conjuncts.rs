@@ -281,7 +281,7 @@ pub fn judge_with(
         return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), prelude });
     }
 
-    let violated = front.model.as_ref().map(|model| model.violated_invariants(solving)).unwrap_or_default();
+    let violated = front.model.as_ref().map_or_default(|model| model.violated_invariants(solving));
     let origin = |name: &str| {
         candidates.iter().find(|(it, _)| it == name).map_or(Origin::Property, |(_, origin)| origin.clone())
     };
@@ -386,7 +386,7 @@ fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin
     let has_sum = candidates.iter().any(|(_, it)| matches!(it, Origin::New(text) if text.contains(&call)));
     let module = has_sum.then(|| analyze(loaded.clone()).typed).flatten();
     let without_sum = module.filter(|it| !used_names(it).contains(SUM_NAME));
-    let sum = without_sum.map(|it| sum_definition(&it, SUM_NAME)).unwrap_or_default();
+    let sum = without_sum.map_or_default(|it| sum_definition(&it, SUM_NAME));
 
     let with = |imports| {
         let prelude = Prelude { imports, sum: sum.clone() };
@@ -434,7 +434,7 @@ fn with_candidates(
         add_standard(name, &mut loaded.sources, &mut loaded.library);
     }
 
-    let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
+    let mut config = loaded.configuration.as_ref().map_or_default(|it| it.config.clone());
     if loaded.configuration.is_none() {
         config.specification = specification_of_theorems(&loaded.root);
     }

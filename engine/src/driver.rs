@@ -685,7 +685,7 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
     (solving.on_event)(Event::Phase(Phase::Judge));
     implicit_assumptions::retain_used_assumptions(&mut decomposition, &verdicts, &front);
     verdicts.internal.extend(skipped_theorems(&decomposition));
-    verdicts.internal.extend(solving.cache.map(Cache::take_disagreements).unwrap_or_default());
+    verdicts.internal.extend(solving.cache.map_or_default(Cache::take_disagreements));
     let of_imports =
         others.iter().flat_map(|(module, other)| other.internal.iter().map(move |it| (module, it)));
     verdicts.internal.extend(of_imports.map(|(module, problem)| format!("in `{module}`: {problem}")));

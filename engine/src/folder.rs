@@ -184,7 +184,7 @@ fn defines_all(loaded: &LoadedModule, config: &Config) -> bool {
 /// The run for an entry that cannot be checked, whose only content is the error. So every format has that.
 pub fn failed_run(path: &Path, message: &str) -> Run {
     let mut sources = SourceMap::default();
-    let text = fs::read(path).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default();
+    let text = fs::read(path).map_or_default(|bytes| String::from_utf8_lossy(&bytes).into_owned());
     let start = Span { file: sources.add(path.display().to_string(), text), start: 0, end: 0 };
 
     let mut root = lang::parse::parse(start.file, "").value;

@@ -121,7 +121,7 @@ impl RunParameters {
         files.dedup_by(|next, main| next.0 == main.0);
         Self {
             tool: identity::VERSION.to_owned(),
-            solver: format!("{} {ENCODING}", solver_build()),
+            solver: current_solver(),
             files,
             include: wanted.include.clone(),
             invariants: wanted.invariants.clone(),
@@ -136,6 +136,11 @@ impl RunParameters {
             no_infer: !may_infer,
             allow_dead_action: *allows_dead_actions,
         }
+    }
+
+    /// Whether the results are those of this build's solver. No others are found by their keys.
+    pub fn has_current_solver(&self) -> bool {
+        self.solver == current_solver()
     }
 
     /// The request and options that repeat the run.
@@ -171,6 +176,10 @@ impl RunParameters {
         }
         Ok(())
     }
+}
+
+fn current_solver() -> String {
+    format!("{} {ENCODING}", solver_build())
 }
 
 /// Starts a hash that leaves out the standard modules.

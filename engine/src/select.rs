@@ -40,7 +40,7 @@ impl Selection {
     /// Assigns the obligations of a proof tree to shards. Until then, the shards are empty.
     #[must_use]
     pub fn for_tree(&self, tree: &ProofTree) -> Self {
-        let included_ids = self.shards.as_ref().map(|shards| shards.included_ids(tree)).unwrap_or_default();
+        let included_ids = self.shards.as_ref().map_or_default(|shards| shards.included_ids(tree));
         Self { shard_ids: included_ids, ..self.clone() }
     }
 

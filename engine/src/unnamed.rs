@@ -97,7 +97,7 @@ impl UnnamedFacts {
             return None;
         }
 
-        let part = path.strip_prefix('.').map(|number| format!("conjunct {number} of ")).unwrap_or_default();
+        let part = path.strip_prefix('.').map_or_default(|number| format!("conjunct {number} of "));
         let after = &after[path.len()..];
         let Some((before, rest)) = out.strip_suffix('`').zip(after.strip_prefix('`')) else {
             out.extend([&*part, keyword, " at ", place]);
@@ -105,7 +105,7 @@ impl UnnamedFacts {
         };
 
         let without_noun = NOUNS.iter().find_map(|noun| before.strip_suffix(noun)).unwrap_or(before);
-        let n_kept = without_noun.strip_suffix("the ").unwrap_or(without_noun).len();
+        let n_kept = without_noun.trim_suffix("the ").len();
         out.truncate(n_kept);
         out.extend([&*part, "the `", keyword, "` at ", place]);
         Some(rest)

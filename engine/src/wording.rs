@@ -26,7 +26,7 @@ pub fn reason_text(reason: &UnknownReason) -> String {
         UnknownReason::Incomplete(why) if is_skipped(reason) || is_cut_off(reason) => why.clone(),
         UnknownReason::Incomplete(why) => {
             // Z3 puts some of its reasons in parentheses.
-            let why = why.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(why);
+            let why = why.strip_circumfix('(', ')').unwrap_or(why);
             format!("the solver gave up, and a larger budget will not help ({why})")
         }
         UnknownReason::Interrupted => "interrupted".to_owned(),

@@ -332,7 +332,7 @@ fn search(front: &Front, request: &Request<'_>, budget: Budget, solving: &Solvin
     let workers = (0..n_workers).map(|it| solving.backends.backend(it, solving.stop));
     let limits = Limits { timeout: solving.limits.timeout.min(CALL_TIME), ..solving.limits };
     let pool = Pool::new(workers, limits, solving.stop)
-        .with_results(&cache.map(|it| it.step_results(&entry)).unwrap_or_default())
+        .with_results(&cache.map_or_default(|it| it.step_results(&entry)))
         .with_free_results()
         .with_budget(Work::KernelUnit.units_in(budget.left()));
 

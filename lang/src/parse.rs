@@ -49,7 +49,7 @@ lalrpop_mod!(
     )]
     #[allow(elided_lifetimes_in_paths, unused_lifetimes, unused_qualifications, reason = "generated")]
     grammar,
-    "/src/parse/grammar.rs"
+    "/parse/grammar.rs"
 );
 
 pub use errors::{Nested, ParseError};

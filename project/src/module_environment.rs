@@ -12,9 +12,7 @@ const FORMULA_STARTS: [&str; 7] = ["IF", "CASE", "(", "==", "/\\", "\\/", "~"];
 
 /// Hashes the variables that these source texts can read; empty if they read none.
 pub fn hash_environment<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
-    readable_variables(texts)
-        .map(|it| blake3::hash(format!("{it:?}").as_bytes()).to_string())
-        .unwrap_or_default()
+    readable_variables(texts).map_or_default(|it| blake3::hash(format!("{it:?}").as_bytes()).to_string())
 }
 
 /// The variables that are set and that these source texts can read; `None` if they read none. The model checker gets

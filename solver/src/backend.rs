@@ -111,7 +111,10 @@ pub enum SolverError {
     #[error("the verification condition is ill-formed: {0}")]
     IllFormed(String),
     /// The library at run time is not the one that was built against.
-    #[error("expected Z3 {expected}, but the library loaded at run time is {found}")]
+    #[error(
+        "expected Z3 {expected}, but the library loaded at run time is {found}: remove that library from the \
+         search path, or install paxprove again"
+    )]
     WrongVersion {
         /// The pinned version.
         expected: String,

@@ -23,7 +23,7 @@ use crate::z3::{LINKED, z3_version};
 pub const ENCODING: &str = env!("PAXPROVE_ENCODING");
 
 /// The version of the schedule of solver calls in `discharge/tactics.rs`, on which costs depend.
-const SCHEDULE: &[u8] = b"schedule 3";
+const SCHEDULE: &str = "schedule 3";
 
 /// The cache key of a query: 32 bytes, written as 64 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -33,25 +33,18 @@ pub struct Key([u8; 32]);
 impl Key {
     /// The key of a verification condition and its stages, for the linked solver and the given seed.
     pub fn of(vc: &Vc, seed: u32) -> Self {
-        Self::unscheduled(vc, seed).scheduled(u32::MAX)
+        Self::with_budget(vc, seed, u32::MAX)
     }
 
-    /// The key of an [unscheduled](Self::unscheduled) query under the current schedule of solver calls, if no
-    /// call gets more than `max_budget`.
-    #[must_use]
-    pub fn scheduled(self, max_budget: u32) -> Self {
-        Self(*blake3::hash(&[&self.0, SCHEDULE, &max_budget.to_le_bytes()].concat()).as_bytes())
-    }
-
-    /// The key without the schedule, under which earlier releases stored their results. Such a result is
-    /// still right, but its cost differs from the current one.
-    pub fn unscheduled(vc: &Vc, seed: u32) -> Self {
+    /// The same if no solver call gets more than `max_budget`.
+    pub(crate) fn with_budget(vc: &Vc, seed: u32, max_budget: u32) -> Self {
         let mut hasher = blake3::Hasher::new();
-        for part in [&solver_build(), ENCODING] {
+        for part in [&solver_build(), ENCODING, SCHEDULE] {
             hasher.update(&length(part.len()));
             hasher.update(part.as_bytes());
         }
         hasher.update(&seed.to_le_bytes());
+        hasher.update(&max_budget.to_le_bytes());
         let mut text = CanonicalWriter::new(vc);
         text.condition();
         text.stages();

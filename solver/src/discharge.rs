@@ -47,7 +47,7 @@ pub struct Job {
 impl Job {
     /// The cache key of the job.
     pub fn key(&self, seed: u32) -> Key {
-        Key::unscheduled(&self.vc, seed).scheduled(self.max_budget)
+        Key::with_budget(&self.vc, seed, self.max_budget)
     }
 
     /// A job without a hint or a theorem.

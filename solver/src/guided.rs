@@ -20,7 +20,7 @@ mod syntax;
 mod terms;
 
 use z3::ast::Bool;
-use z3::{Params, SatResult, Solver, set_global_param};
+use z3::{SatResult, Solver};
 
 use self::ground::{Translation, Valuation};
 use self::instances::Instances;
@@ -30,6 +30,7 @@ use self::relevance::Tables;
 use self::terms::{Head, TermId, Terms};
 use crate::backend::{Answer, UnknownReason};
 use crate::script::Script;
+use crate::z3::context::set_budget;
 use crate::z3::rlimit_count;
 
 /// Z3's units without quantifiers, and the steps of matching, that take as long as one resource unit of other queries.
@@ -38,11 +39,8 @@ const MATCHING_STEPS: u64 = 32;
 
 /// Returns the answer, and the resource units that it took.
 pub(crate) fn solve(script: &Script) -> Result<(Answer, u64), String> {
-    // A compact model has conditional terms in place of tables.
-    set_global_param("model.compact", "false");
-    let answer = Search::new(script).and_then(|mut search| Ok((search.run()?, search.spent())));
-    set_global_param("model.compact", "true");
-    answer
+    let mut search = Search::new(script)?;
+    Ok((search.run()?, search.spent()))
 }
 
 /// The state between rounds.
@@ -115,10 +113,7 @@ impl Search {
     }
 
     fn check(&self) -> SatResult {
-        let mut params = Params::new();
-        params.set_bool("auto_config", false);
-        params.set_u32("rlimit", u32::try_from(GROUND_UNITS * self.left()).unwrap_or(u32::MAX).max(1));
-        self.solver.set_params(&params);
+        set_budget(u32::try_from(GROUND_UNITS * self.left()).unwrap_or(u32::MAX).max(1));
         // With an assumption, Z3 skips its preprocessing tactics, and keeps its state for the next round.
         self.solver.check_assumptions(&[&self.assumptions[..], &[Bool::new_const("incremental")]].concat())
     }

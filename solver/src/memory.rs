@@ -10,6 +10,7 @@ use z3::{Solver, StatisticsValue, set_global_param};
 
 use crate::backend::{Answer, Check, Limits, SolverError, UnknownReason};
 use crate::panic_text;
+use crate::z3::context::counted_limit_mb;
 
 /// Runs a check in a process that runs no other. A panic becomes an error, and an error becomes "unknown" if Z3
 /// has exceeded its limit.
@@ -24,7 +25,7 @@ pub(crate) fn check_within_limit(
         .unwrap_or_else(|payload| Err(SolverError::Internal(panic_text(&*payload))));
     if matches!(result, Err(SolverError::Internal(_)))
         && limits.memory_mb > 0
-        && has_reached(limits.memory_mb)
+        && has_reached(counted_limit_mb(limits.memory_mb))
     {
         return Ok(Check {
             answer: Answer::Unknown(UnknownReason::Memory),

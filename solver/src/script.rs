@@ -1,15 +1,13 @@
 //! Checks SMT-LIB text with Z3, for callers that have their own encoding.
 
-use std::panic::catch_unwind;
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
-use z3::{Config, Params, SatResult, Solver, ast::Bool, set_global_param, with_z3_config};
+use z3::{SatResult, Solver, ast::Bool};
 
 use crate::backend::{Answer, Check, Limits, SolverError, UnknownReason};
-use crate::depth::with_thresholds;
-use crate::panic_text;
-use crate::z3::{Z3, rlimit_count};
+use crate::z3::context::{Settings, in_fresh_context};
+use crate::z3::{check_version, rlimit_count};
 
 /// Declarations and assertions in SMT-LIB, with the settings for checking them.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -32,29 +30,22 @@ impl Script {
     /// Checks the assertions in this process, in a fresh context. Any result but unsat is unknown.
     pub fn check(&self, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
-        Z3::new()?;
-        set_global_param("memory_max_size", &limits.memory_mb.to_string());
-        let solve = || if self.is_guided { crate::guided::solve(self) } else { self.solve(limits) };
-        let run = || catch_unwind(solve).map_err(|payload| panic_text(&*payload));
-        let result = with_thresholds(Some(self.depth), || with_z3_config(&Config::new(), run));
-        let (answer, rlimit) = result.and_then(|answer| answer).map_err(SolverError::Internal)?;
+        check_version()?;
+        let Self { rlimit, mbqi, is_guided, depth, .. } = *self;
+        let settings = Settings { rlimit: rlimit.max(1), mbqi, thresholds: depth, is_guided };
+        let solve = || if is_guided { crate::guided::solve(self) } else { self.solve() };
+        // The kernel's costs do not depend on `--seed`.
+        let limits = Limits { seed: 0, ..limits };
+        let (answer, rlimit) = in_fresh_context(settings, limits, || solve().map_err(SolverError::Internal))?;
         Ok(Check { answer, rlimit, time: start.elapsed() })
     }
 
     /// Returns the answer, and the resource units that it took.
-    fn solve(&self, limits: Limits) -> Result<(Answer, u64), String> {
-        let (solver, mut params) = (Solver::new(), Params::new());
-        params.set_bool("auto_config", false);
-        params.set_bool("mbqi", self.mbqi);
-        params.set_u32("case_split", 3);
-        params.set_u32("rlimit", self.rlimit.max(1));
-        params.set_u32("timeout", u32::try_from(limits.timeout.as_millis()).unwrap_or(u32::MAX));
-        solver.set_params(&params);
-        solver.from_string(self.text.as_str());
-        // Z3 asserts nothing of a text with an error.
-        if solver.get_assertions().is_empty() {
-            return Err("the script has an error, or no assertion".to_owned());
-        }
+    fn solve(&self) -> Result<(Answer, u64), String> {
+        let solver = Solver::new();
+        solver
+            .load_smtlib2(self.text.as_str())
+            .map_err(|error| format!("the script has an error: {error}"))?;
         // With an assumption, Z3 skips its preprocessing tactics.
         let mut assumptions: Vec<Bool> =
             (0..self.n_assumptions).map(|number| Bool::new_const(format!("h{number}"))).collect();

@@ -23,16 +23,16 @@ use serde::{Deserialize, Serialize};
 use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use crate::depth::DepthBoundedZ3;
 use crate::memory::check_within_limit;
 use crate::panic_text;
 use crate::script::Script;
+use crate::z3::Z3;
 
 /// Begins each frame; the digit is the version of the protocol.
 const MAGIC: [u8; 4] = *b"pxw1";
 /// Longer frames are rejected as corrupt.
 const MAX_FRAME: u32 = 1 << 30;
-/// Address space that a worker needs in addition to the solver's memory limit and its stack: code, and the
+/// Address space that a worker needs in addition to the solver's memory limit and its stacks: code, and the
 /// reserves of the allocators.
 const ADDRESS_SLACK_MB: u64 = 1536;
 /// Settings for the C library's allocator, which Z3 uses. Each check creates a context with large tables;
@@ -66,7 +66,7 @@ struct Reply {
 /// At the end of `input` this returns immediately, even in the middle of a check, because the parent no
 /// longer waits for the result. The caller should then exit the process.
 pub fn serve(input: impl Read, output: impl Write + Send + 'static) -> io::Result<()> {
-    serve_with(input, output, || Ok(Box::new(DepthBoundedZ3::new()?)))
+    serve_with(input, output, || Ok(Box::new(Z3::new()?)))
 }
 
 /// Creates the backend that answers one request.
@@ -87,7 +87,7 @@ pub fn serve_with(
                 .unwrap_or_else(|payload| Err(SolverError::Internal(panic_text(&*payload))));
             let time = process_time().saturating_sub(start);
             let reply = Reply { fingerprint: fingerprint(&bytes), result, time };
-            let sent = postcard::to_stdvec(&reply)
+            let sent = postcard::to_vec(&reply)
                 .map_err(io::Error::other)
                 .and_then(|bytes| write_frame(&mut output, &bytes));
             if sent.is_err() {
@@ -125,8 +125,9 @@ fn bound_memory(memory_mb: u32) -> Result<(), SolverError> {
         return Ok(());
     }
 
-    let stack_mb = (*budget::threads::STACK_BYTES >> 20) as u64;
-    platform::memory::set_limit(u64::from(memory_mb) + stack_mb + ADDRESS_SLACK_MB)
+    // One thread serves the requests, and another runs the check.
+    let stacks_mb = 2 * (*budget::threads::STACK_BYTES >> 20) as u64;
+    platform::memory::set_limit(u64::from(memory_mb) + stacks_mb + ADDRESS_SLACK_MB)
         .map_err(|error| SolverError::Internal(format!("the worker cannot limit its memory: {error}")))
 }
 
@@ -221,7 +222,7 @@ impl Backend for Subprocess {
 impl Subprocess {
     fn send(&mut self, request: &Request<'_>, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
-        let bytes = postcard::to_stdvec(request)
+        let bytes = postcard::to_vec(request)
             .map_err(|error| SolverError::Internal(format!("cannot encode the request: {error}")))?;
         let wanted = fingerprint(&bytes);
         let stop = Arc::clone(&self.stop);
@@ -347,9 +348,9 @@ fn await_reply(
             Err(RecvTimeoutError::Timeout) => {}
         }
     };
-    let (reply, rest) =
-        postcard::take_from_bytes::<Reply>(&bytes).map_err(|error| NoReply::Malformed(error.to_string()))?;
-    if !rest.is_empty() || reply.fingerprint != wanted {
+    let reply: Reply =
+        postcard::from_bytes_exact(&bytes).map_err(|error| NoReply::Malformed(error.to_string()))?;
+    if reply.fingerprint != wanted {
         return Err(NoReply::Malformed("it belongs to a different request".to_owned()));
     }
     timer.record(reply.time);

@@ -1,20 +1,22 @@
 //! Z3 in this process, through its library.
 //!
 //! Invariants: each check has a fresh context, so nothing depends on what was checked before; no Z3 object outlives its
-//! check; a panic of the bindings, which is how they report Z3's own errors, ends in an error and never in an answer. A fatal fault inside Z3 takes the process along: see [`crate::worker`].
+//! check; an error of Z3 ends in an error and never in an answer. A fatal fault inside Z3 takes the process along: see
+//! [`crate::worker`].
 
+pub(crate) mod context;
 mod encode;
 mod model;
-mod params;
 
-use std::panic::catch_unwind;
 use std::time::{Duration, Instant};
 
 use vcgen::vc::{Stage, Vc};
-use z3::{Config, SatResult, Solver, StatisticsValue, with_z3_config};
+use z3::{SatResult, Solver, StatisticsValue};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use crate::{panic_text, wellformed};
+use crate::script::Script;
+use crate::{depth, wellformed};
+use context::{Settings, in_fresh_context};
 use encode::{Encoded, encode};
 
 /// The version that proofs and costs are pinned to.
@@ -28,16 +30,23 @@ pub fn z3_version() -> String {
     z3::full_version().trim_start_matches("Z3 ").to_owned()
 }
 
-/// Whether the Z3 that runs is the pinned one.
-pub fn is_pinned_version() -> bool {
+/// Fails unless the library that runs is the pinned version, or a later one if the system's library was asked for.
+pub fn check_version() -> Result<(), SolverError> {
     let found = z3_version();
-    found.strip_prefix(PINNED_VERSION).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', ' ']))
+    if is_accepted(&found, LINKED == "system") {
+        return Ok(());
+    }
+    Err(SolverError::WrongVersion { expected: PINNED_VERSION.to_owned(), found })
 }
 
-/// Z3 in this process.
-///
-/// A check runs on the caller's thread, and deep terms want a deep stack: [`crate::discharge`] and [`crate::worker`]
-/// provide one. Memory is bounded for the whole process, so checks that run side by side share the bound.
+fn is_accepted(version: &str, may_be_later: bool) -> bool {
+    let numbers =
+        |text: &str| text.split(['.', ' ']).take(3).map_while(|it| it.parse().ok()).collect::<Vec<u32>>();
+    let (found, pinned) = (numbers(version), numbers(PINNED_VERSION));
+    found == pinned || (may_be_later && found > pinned)
+}
+
+/// Z3 in this process, which runs one check at a time.
 #[derive(Debug)]
 pub struct Z3 {
     /// Only [`Z3::new`] makes one, since it looks at the version.
@@ -45,34 +54,29 @@ pub struct Z3 {
 }
 
 impl Z3 {
-    /// Z3, after a look at its version: unless the system's library was asked for, only the pinned one will do.
+    /// Z3, after [`check_version`].
     pub fn new() -> Result<Self, SolverError> {
-        if LINKED != "system" && !is_pinned_version() {
-            return Err(SolverError::WrongVersion {
-                expected: PINNED_VERSION.to_owned(),
-                found: z3_version(),
-            });
-        }
-        Ok(Self { _version_checked: () })
+        check_version().map(|()| Self { _version_checked: () })
     }
 }
 
 impl Backend for Z3 {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
-        let start = Instant::now();
-        params::set_memory(limits.memory_mb);
-        // A panic must not pass through the bindings, which would not restore the thread's own context.
-        let run =
-            || catch_unwind(|| check_here(vc, stage, limits, start)).map_err(|payload| panic_text(&*payload));
-        with_z3_config(&Config::new(), run).unwrap_or_else(|problem| Err(SolverError::Internal(problem)))
+        let thresholds = stage.depth.map_or(depth::DEFAULT_THRESHOLDS, depth::thresholds);
+        let settings = Settings { rlimit: stage.rlimit, mbqi: stage.mbqi, thresholds, is_guided: false };
+        in_fresh_context(settings, limits, || check_here(vc, stage, limits))
+    }
+
+    fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        script.check(limits)
     }
 }
 
 /// Checks in the current context, which must be a fresh one.
-fn check_here(vc: &Vc, stage: &Stage, limits: Limits, start: Instant) -> Result<Check, SolverError> {
+fn check_here(vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
+    let start = Instant::now();
     wellformed::check(vc, stage)?;
     let solver = Solver::new();
-    solver.set_params(&params::params(stage, limits));
     let encoded = encode(vc, stage)?;
     encoded.assert_into(&solver);
     let before = rlimit_count(&solver);
@@ -136,5 +140,23 @@ fn reason(text: &str, stage: &Stage, limits: Limits, rlimit: u64, time: Duration
         UnknownReason::Memory
     } else {
         UnknownReason::Interrupted
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_system_may_have_a_later_version() {
+        for may_be_later in [false, true] {
+            for version in [format!("{PINNED_VERSION}.0"), format!("{PINNED_VERSION} a1b2c3")] {
+                assert!(is_accepted(&version, may_be_later), "{version}");
+            }
+            for version in ["4.16.0.0", "5.4.12.0", "5", ""] {
+                assert!(!is_accepted(version, may_be_later), "{version}");
+            }
+            assert_eq!(is_accepted("10.0.0.0", may_be_later), may_be_later);
+        }
     }
 }

@@ -30,7 +30,7 @@ fn check(path: &Path) {
     let one = decompose(path);
     let forward: Vec<Vc> =
         one.tree.obligations.iter().map(|obligation| lower(&one.program, obligation)).collect();
-    assert!(!forward.is_empty());
+    assert_ne!(forward, []);
     for (obligation, first) in one.tree.obligations.iter().zip(&forward) {
         assert!(lower(&one.program, obligation) == *first, "`{}` differs when lowered again", obligation.id);
     }

@@ -32,7 +32,7 @@ fn check(name: &str, path: &Path) {
         assert_eq!(exit(&run).code(), 0);
         costs(&run)
     });
-    assert!(!first.is_empty());
+    assert_ne!(first, [""; 0]);
     assert_eq!(first, again, "two runs differ");
     assert_eq!(first, alone, "one worker and two workers differ");
 }

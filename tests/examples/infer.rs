@@ -24,7 +24,6 @@ pub(crate) fn all() -> Vec<Example> {
     all
 }
 
-#[expect(clippy::print_stdout, reason = "the figures are the output of `cargo xtask infer`")]
 fn check(name: &str, path: &Path) {
     let start = Instant::now();
     let (result, n_conjuncts) = summarize_inference(name, &read_file(path), &[], TIME_LIMIT);

@@ -35,7 +35,7 @@ fn split_header(module: &str) -> (&str, &str) {
 fn signed_lines(edit: &str, sign: &str) -> String {
     let mut text = "\n".to_owned();
     for line in edit.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(sign)) {
-        text.push_str(line.strip_prefix(' ').unwrap_or(line));
+        text.push_str(line.trim_prefix(' '));
         text.push('\n');
     }
     text

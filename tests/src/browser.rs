@@ -65,7 +65,7 @@ impl Browser {
         thread::spawn(move || {
             let mut message = Vec::new();
             while matches!(out.read_until(0, &mut message), Ok(n) if n > 0) {
-                let text = message.strip_suffix(&[0]).unwrap_or(&message);
+                let text = message.trim_suffix(&[0]);
                 let Ok(value) = serde_json::from_slice(text) else { break };
                 if send.send(value).is_err() {
                     break;

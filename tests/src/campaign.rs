@@ -80,7 +80,7 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let original = prove(front(file, prepared(written.clone())), &inferring);
     let mut targets = proved(&original);
     let names = |config: &Config| [config.invariants.clone(), config.properties.clone()].concat();
-    let configured = written.configuration.as_ref().map(|it| names(&it.config)).unwrap_or_default();
+    let configured = written.configuration.as_ref().map_or_default(|it| names(&it.config));
     targets.retain(|target| configured.iter().any(|name| name.text == *target));
     if targets.is_empty() {
         return Err("no configured property is proved".to_owned());
@@ -165,7 +165,7 @@ fn try_mutant(prover: &Prover<'_>, base: &LoadedModule, change: &Mutant, tally: 
 
 /// The configured properties for which the model checker finds a counterexample.
 fn violated(model: &LoadedModule) -> BTreeSet<String> {
-    let mut config = model.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
+    let mut config = model.configuration.as_ref().map_or_default(|it| it.config.clone());
     let mut found = BTreeSet::new();
     while let Some(name) = first_violated(model, &config) {
         config.invariants.retain(|it| it.text != name);

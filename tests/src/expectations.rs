@@ -179,10 +179,8 @@ fn theorem_statuses(run: &Run) -> Result<Vec<(String, TheoremStatus)>, Refusal> 
 pub fn problems(block: &str, effort: Effort, forms: &[Form]) -> Vec<String> {
     let expected = parse_expectations(block);
     if !expected.refused.is_empty() {
-        let codes = theorem_statuses(&run(block, &Setup::default()))
-            .err()
-            .map(|refusal| refusal.codes)
-            .unwrap_or_default();
+        let codes =
+            theorem_statuses(&run(block, &Setup::default())).err().map_or_default(|refusal| refusal.codes);
         let missing = expected.refused.iter().filter(|code| !codes.contains(code));
         return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
     }

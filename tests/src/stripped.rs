@@ -36,8 +36,8 @@ pub fn strip_invariants(front: &Front) -> Option<Stripped> {
         }
     }
     let of_last = claims(last)?.invariants;
-    let claim = of_last.iter().flat_map(|invariant| parts(module, invariant));
-    kept.push(print(module, &claim.filter(|part| !is_type_invariant(module, part)).last()?));
+    let mut claim = of_last.iter().flat_map(|invariant| parts(module, invariant));
+    kept.push(print(module, &claim.rfind(|part| !is_type_invariant(module, part))?));
     let theorem =
         format!("THEOREM OnlyClaim == {} => [](({}))", print(module, premise), kept.join(") /\\ ("));
     let taken = all.iter().filter(|part| !kept.contains(&print(module, part)));

@@ -284,8 +284,8 @@ fn stages(obligation: &Obligation, hypotheses: &[LabeledHypothesis]) -> Vec<Stag
 /// from [`Vc::used_hypotheses`].
 pub fn hypothesis_of(label: &str) -> &str {
     let label = label.trim_end_matches('#');
-    let label = label.strip_suffix(clauses::INTEGERS).unwrap_or(label);
-    label.strip_suffix(levels::TWINS[0]).unwrap_or(label)
+    let label = label.trim_suffix(clauses::INTEGERS);
+    label.trim_suffix(levels::TWINS[0])
 }
 
 /// Whether the expression denotes an element directly: a bound variable, a field, an application.

@@ -171,8 +171,7 @@ fn rewriting_keeps_values_under_assumptions() {
         let formulas = formulas(1000 + seed, 2);
         let program = program(&formulas);
         let states = states(&program.module, seed);
-        for pair in definitions(&program).chunks_exact(2) {
-            let [premise, before] = pair else { unreachable!("chunks of two") };
+        for [premise, before] in definitions(&program).as_chunks().0 {
             let mut known = Known::default();
             known.assume(&rewrite_closed(&program, premise));
             let after = rewrite(&program, &known, before);

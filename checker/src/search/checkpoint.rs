@@ -221,7 +221,7 @@ fn read_record(input: &mut dyn Read) -> io::Result<Vec<u8>> {
 }
 
 fn write_value(out: &mut dyn Write, value: &impl Serialize) -> io::Result<()> {
-    write_record(out, &postcard::to_stdvec(value).map_err(io::Error::other)?)
+    write_record(out, &postcard::to_vec(value).map_err(io::Error::other)?)
 }
 
 fn read_value<T: DeserializeOwned>(input: &mut dyn Read) -> io::Result<T> {

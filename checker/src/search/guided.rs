@@ -178,7 +178,7 @@ impl GuidedSearch {
             worker.parents.extend_from_slice(state);
             let queued = self.frontiers.iter_mut().try_for_each(|Frontier { cells, stacks }| {
                 let n_earlier = cells.add(worker, state)?;
-                let rank = u32::BITS - n_earlier.leading_zeros() + origin.level / LEVELS_PER_RANK;
+                let rank = n_earlier.bit_width() + origin.level / LEVELS_PER_RANK;
                 stacks[(rank as usize).min(N_RANKS - 1)].push(number as u32);
                 Ok(())
             });

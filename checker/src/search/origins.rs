@@ -117,7 +117,7 @@ fn containing<T>(items: &[(usize, T)], state: usize) -> Option<&(usize, T)> {
 }
 
 fn encode(volume: &[(usize, Block)]) -> Vec<u8> {
-    postcard::to_stdvec(volume).expect("blocks can be encoded")
+    postcard::to_vec(volume).expect("blocks can be encoded")
 }
 
 impl Block {

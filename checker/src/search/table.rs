@@ -95,7 +95,7 @@ impl Segment {
     }
 
     fn copy_to(&self, fingerprints: &mut Vec<u64>) {
-        for bucket in self.0.iter() {
+        for bucket in &self.0 {
             let len = fingerprints.len() + bucket.len();
             fingerprints.extend(bucket.0);
             fingerprints.truncate(len);

@@ -1,6 +1,5 @@
 //! The arguments of `conform`.
 
-use std::convert::Infallible;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -98,6 +97,6 @@ pub struct LayoutArgs {
 const LAYOUT: &str = "Layout of the logs";
 
 #[expect(clippy::unnecessary_wraps, reason = "clap needs this signature")]
-fn json_or_string(text: &str) -> Result<Json, Infallible> {
+fn json_or_string(text: &str) -> Result<Json, !> {
     Ok(serde_json::from_str(text).unwrap_or_else(|_| text.into()))
 }

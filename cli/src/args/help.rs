@@ -49,7 +49,7 @@ impl Cli {
 fn command() -> Command {
     let command = ignored::hide(Cli::command());
     let lists = format!("{}\n{}", render_command_groups(&command), render_main_options(&command));
-    let end = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    let end = command.get_after_help().map_or_default(ToString::to_string);
     command
         .override_usage("paxprove [OPTIONS] <FILE>...\n       paxprove <COMMAND>")
         .help_template(TEMPLATE)
@@ -81,7 +81,7 @@ fn render_main_options(command: &Command) -> String {
     for name in MAIN_OPTIONS {
         let option =
             command.get_arguments().find(|option| option.get_long() == Some(name)).expect("`prove` has it");
-        let short = option.get_short().map(|letter| format!("-{letter},")).unwrap_or_default();
+        let short = option.get_short().map_or_default(|letter| format!("-{letter},"));
         let value = option
             .get_value_names()
             .filter(|_| option.get_action().takes_values())
@@ -98,7 +98,7 @@ fn render_main_options(command: &Command) -> String {
 
 /// Returns the one-line description of a command.
 fn about(command: &Command, name: &str) -> String {
-    command.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string).unwrap_or_default()
+    command.find_subcommand(name).and_then(Command::get_about).map_or_default(ToString::to_string)
 }
 
 #[cfg(test)]

@@ -110,7 +110,7 @@ pub(super) fn warnings(root: &Command, mut matches: &ArgMatches) -> Vec<String> 
         let mut rules = RULES.iter().filter(|rule| rule.covers(name, option));
         let rule = rules.find(|rule| rule.case.as_ref().is_none_or(|case| (case.holds)(matches)))?;
 
-        let case = rule.case.as_ref().map(|case| format!(" {}", case.text)).unwrap_or_default();
+        let case = rule.case.as_ref().map_or_default(|case| format!(" {}", case.text));
         Some(format!("`--{option}` has no effect on `{name}`{case}"))
     };
     command.get_arguments().filter(is_given).filter_map(Arg::get_long).filter_map(warning).collect()

@@ -10,7 +10,7 @@ use std::{env, io};
 
 use harness::answers::KeptAnswers;
 use solver::backend::{Backend, SolverError};
-use solver::depth::DepthBoundedZ3;
+use solver::z3::Z3;
 
 fn main() -> ExitCode {
     if env::args_os().nth(1).is_none_or(|command| command != "solve-worker") {
@@ -25,5 +25,5 @@ fn main() -> ExitCode {
 fn backend() -> Result<Box<dyn Backend>, SolverError> {
     let folder = env::var_os("PAXPROVE_TEST_ANSWERS")
         .ok_or_else(|| SolverError::Internal("`PAXPROVE_TEST_ANSWERS` is not set".to_owned()))?;
-    Ok(Box::new(KeptAnswers::new(Box::new(DepthBoundedZ3::new()?), PathBuf::from(folder))))
+    Ok(Box::new(KeptAnswers::new(Box::new(Z3::new()?), PathBuf::from(folder))))
 }

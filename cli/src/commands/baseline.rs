@@ -47,8 +47,7 @@ fn write_baselines(args: &Write, style: Style, supervisor: &Supervisor) -> Resul
     let mut out = String::new();
     let request = request(options, style);
     for_each_module(options, style, supervisor, &mut |path, prove| {
-        let last =
-            StoredProof { is_outdated: true, ..file::read(path).map(|old| old.proof).unwrap_or_default() };
+        let last = StoredProof { is_outdated: true, ..file::read(path).map_or_default(|old| old.proof) };
         let (mut run, solving) = prove.run(options.limits.rlimit, last)?;
         // `check` replays the proof without the attempts that have led to it, so that is what is measured.
         let found = run.proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty());

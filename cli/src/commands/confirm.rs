@@ -35,6 +35,10 @@ use crate::args::{Confirm, TableFormat};
 use crate::prover::{session, worker_command};
 use crate::supervisor::Supervisor;
 
+/// A query may take this multiple of the budget in its hint. That budget has sufficed for the build of Z3 that found the
+/// certificate, and another build may need several times as much.
+const BUDGET_FACTOR: u32 = 10;
+
 /// Checks a saved certificate against a module, without the prover.
 pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let [file] = &args.input.files[..] else { bail!("`confirm` takes one module") };
@@ -42,8 +46,12 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     let bytes =
         files::read(&args.certificate, InputKind::Source).with_context(|| format!("cannot read `{name}`"))?;
     let text = lang::decode::decode(&bytes).with_context(|| format!("`{name}` is not a text file"))?.text;
-    let certificate: Certificate =
+    let mut certificate: Certificate =
         serde_json::from_str(&text).with_context(|| format!("`{name}` is not a certificate"))?;
+    let steps = certificate.modules.iter_mut().flat_map(|module| &mut module.steps);
+    for hint in steps.flat_map(|step| step.hints.values_mut()) {
+        hint.rlimit = hint.rlimit.saturating_mul(BUDGET_FACTOR);
+    }
     let main = certificate.modules.last().with_context(|| format!("`{name}` has no module"))?;
     if args.strict {
         let has_premises =

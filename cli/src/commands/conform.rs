@@ -95,7 +95,7 @@ fn compile(
     if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
         return Ok(Err(loaded.diagnostics.clone()));
     }
-    let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
+    let mut config = loaded.configuration.as_ref().map_or_default(|found| found.config.clone());
     for (name, text) in &args.constant {
         // In the syntax of a configuration, a bare name would be a model value.
         let text = if INFINITE_SETS.contains(&text.as_str()) { format!("({text})") } else { text.clone() };

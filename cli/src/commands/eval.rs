@@ -73,7 +73,7 @@ fn compile(loaded: &mut LoadedModule, args: &Eval) -> Result<Result<Compiled, Ve
     if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
         return Ok(Err(loaded.diagnostics.clone()));
     }
-    let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
+    let mut config = loaded.configuration.as_ref().map_or_default(|found| found.config.clone());
     for (name, text) in &args.constant {
         config.bind(constant_binding(loaded, name, text)?);
     }
@@ -145,7 +145,7 @@ fn read_trace(path: &Path, program: &Program) -> Result<Vec<Vec<Value>>> {
     let text =
         files::read(path, InputKind::Source).with_context(|| format!("cannot read `{}`", path.display()))?;
     conform::read_states(&text, program).map_err(|problem| {
-        let help = problem.help.map(|help| format!("; {help}")).unwrap_or_default();
+        let help = problem.help.map_or_default(|help| format!("; {help}"));
         anyhow!("`{}`: {}{help}", path.display(), problem.message)
     })
 }

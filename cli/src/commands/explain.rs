@@ -120,7 +120,7 @@ fn find_and_explain(
     let given = super::conjuncts::texts(&args.given)?;
     let is_of_try = !given.is_empty() || (found.is_none() && conjuncts::is_obstacle_id(pattern));
     if found.is_none() && !is_of_try {
-        let text = not_found.map(|why| render_not_found(pattern, file, &why)).unwrap_or_default();
+        let text = not_found.map_or_default(|why| render_not_found(pattern, file, &why));
         return Ok(Output { text, status: ExitStatus::NothingSelected });
     }
 
@@ -183,11 +183,7 @@ pub fn explain_obligation(
     format: ExplanationFormat,
     style: Style,
 ) -> Result<Output> {
-    let id = front
-        .decomposition
-        .as_ref()
-        .map(|it| it.tree.obligations[obligation_idx].id.clone())
-        .unwrap_or_default();
+    let id = front.decomposition.as_ref().map_or_default(|it| it.tree.obligations[obligation_idx].id.clone());
     let run = driver::prove(front, &Selection::new(&[glob_of(&id)])?, solving)?;
 
     // The proof has numbered the obligations anew.

@@ -16,6 +16,7 @@ use report::text::Style;
 
 use super::Output;
 use super::prove::{ProveSettings, prove_files, report_request, report_runs};
+use super::sanitize::sanitize_for_terminal;
 use crate::args::Merge;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
@@ -28,6 +29,13 @@ pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output
     let step_options = StepOptions { is_required: steps.is_some(), ..StepOptions::default() };
     let MergedRuns { parameters: asked, shards, results: answers, proofs } = merge_runs(runs)?;
     asked.ensure_same_sources()?;
+    if !asked.has_current_solver() {
+        let saved = sanitize_for_terminal(&asked.solver);
+        writeln!(
+            io::stderr(),
+            "note: these runs have the results of {saved}, so their queries are solved again"
+        )?;
+    }
     let (wanted, options) = asked.to_request(args.jobs);
     let session = session(
         supervisor,
@@ -41,8 +49,7 @@ pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output
         ..ProveSettings::default()
     };
     let runs = prove_files(&session, &wanted, &settings, supervisor)?;
-    let cache_summary =
-        session.cache().map(|cache| cache.render_summary(style.detail > 1)).unwrap_or_default();
+    let cache_summary = session.cache().map_or_default(|cache| cache.render_summary(style.detail > 1));
     io::stderr().write_all(cache_summary.as_bytes())?;
     let request = report_request(&wanted, &options, style.detail > 1);
     let mut output = report_runs(&runs, &request, &args.output, style)?;

@@ -12,7 +12,7 @@ use crate::args::{Cli, ignored};
 pub fn completions(shell: Shell) -> Output {
     let mut text = Vec::new();
     clap_complete::generate(shell, &mut ignored::hide(Cli::command()), "paxprove", &mut text);
-    Output { text: String::from_utf8_lossy(&text).into_owned(), status: ExitStatus::Proved }
+    Output { text: String::from_utf8_lossy_owned(text), status: ExitStatus::Proved }
 }
 
 /// Generates the manual page in roff.
@@ -21,5 +21,5 @@ pub fn man() -> Result<Output> {
     // Options hidden from `-h` would otherwise appear without a description.
     let command = Cli::command().mut_args(|arg| arg.hide_short_help(false));
     clap_mangen::Man::new(command).render(&mut text)?;
-    Ok(Output { text: String::from_utf8_lossy(&text).into_owned(), status: ExitStatus::Proved })
+    Ok(Output { text: String::from_utf8_lossy_owned(text), status: ExitStatus::Proved })
 }

@@ -70,7 +70,7 @@ fn render_stage(front: &Front, stage: Stage, selection: &Selection) -> Option<St
         Stage::Smt2 => render_each_obligation(front, selection, |decomposition, idx| {
             let vc =
                 verification_condition(&decomposition.program, &decomposition.tree.obligations[idx], None);
-            vc.stages.last().map(|stage| solver::smtlib::print(&vc, stage)).unwrap_or_default()
+            vc.stages.last().map_or_default(|stage| solver::smtlib::print(&vc, stage))
         }),
     }
 }

@@ -17,7 +17,7 @@ use engine::verdict::ObligationVerdict;
 use report::text::Style;
 use serde::{Deserialize, Serialize};
 
-use crate::args::{Prove, ReportFormat};
+use crate::args::{Prove, ReportFormat, version};
 use crate::commands::Output;
 use crate::commands::mcp::Details;
 
@@ -120,7 +120,8 @@ impl StoredReport {
 /// Identifies the inputs that are known before a run: the executable, the arguments, the sources and the environment.
 fn entry_name(wanted: &ProofRequest, arguments: &str) -> Option<String> {
     let program = std::env::current_exe().and_then(std::fs::metadata).ok()?;
-    let mut name = format!("report {} {:?} {arguments}", program.len(), program.modified().ok()?);
+    let mut name =
+        format!("report {} {:?} {} {arguments}", program.len(), program.modified().ok()?, version());
 
     for file in &wanted.files {
         let modules = load::load_all(file, &wanted.include).ok()?;

@@ -93,7 +93,7 @@ fn published_column(figures: &[u32]) -> Vec<String> {
 }
 
 fn stem(file: &Path) -> String {
-    file.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default()
+    file.file_stem().map_or_default(|stem| stem.to_string_lossy().into_owned())
 }
 
 fn measured_column(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Vec<String> {

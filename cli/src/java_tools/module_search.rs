@@ -16,7 +16,7 @@ pub(crate) struct ModuleSearch {
 impl ModuleSearch {
     /// The working directory comes first, unless the path of the module is absolute. TLC then omits it.
     pub(crate) fn new(module: &Path, options: &JvmOptions) -> Self {
-        let own_folder = module.parent().map(Path::to_owned).unwrap_or_default();
+        let own_folder = module.parent().map_or_default(Path::to_owned);
         let mut folders =
             [std::slice::from_ref(&own_folder), &options.libraries, &options.class_path].concat();
         if module.is_relative() {
@@ -28,9 +28,7 @@ impl ModuleSearch {
 
     /// The file that the argument of `-config` names.
     pub(crate) fn configuration(&self, given: &Path) -> PathBuf {
-        let mut with_extension = given.as_os_str().to_owned();
-        with_extension.push(".cfg");
-
+        let with_extension = given.with_added_extension("cfg");
         let mut paths = self.folders.0.iter().flat_map(|it| [it.join(given), it.join(&with_extension)]);
         paths.find(|it| it.is_file()).unwrap_or_else(|| given.to_owned())
     }

@@ -68,7 +68,7 @@ impl Job {
         }
 
         for (variable, expression) in step["env"].as_mapping().expect("variables") {
-            let name = expression.as_str().and_then(|it| it.strip_prefix("${{ inputs.")?.strip_suffix(" }}"));
+            let name = expression.as_str().and_then(|it| it.strip_circumfix("${{ inputs.", " }}"));
             let name = name.expect("an input");
             let default = text(&action["inputs"][name], "default");
             let value = inputs.iter().find(|(input, _)| *input == name).map_or(default, |(_, value)| value);

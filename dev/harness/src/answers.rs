@@ -60,8 +60,8 @@ impl KeptAnswers {
         solve: impl FnOnce(&mut dyn Backend) -> Result<Check, SolverError>,
     ) -> Result<Check, SolverError> {
         let solver = (env!("PAXPROVE_SOLVER_SOURCES"), LINKED, z3_version());
-        let bytes = postcard::to_stdvec(&(solver, limits.seed, limits.memory_mb, query))
-            .expect("a query is plain data");
+        let bytes =
+            postcard::to_vec(&(solver, limits.seed, limits.memory_mb, query)).expect("a query is plain data");
         let key = blake3::hash(&bytes).to_hex();
         let file = self.folder.join(&key[..FILE_DIGITS]);
 

@@ -106,7 +106,7 @@ pub fn run(mut examples: Vec<Example>, times_file: &Path) -> ExitCode {
 fn parse_command_line() -> (Arguments, Vec<String>) {
     let command = Arguments::command().mut_arg("filter", |filter| filter.action(ArgAction::Append));
     let mut matches = command.get_matches();
-    let filters = matches.remove_many("filter").map(Iterator::collect).unwrap_or_default();
+    let filters = matches.remove_many("filter").map_or_default(Iterator::collect);
     (Arguments::from_arg_matches(&matches).unwrap_or_else(|error| error.exit()), filters)
 }
 

@@ -480,7 +480,7 @@ fn rust_files(root: &Path) -> Vec<(String, String)> {
 }
 
 fn relative_path(root: &Path, path: &Path) -> String {
-    path.strip_prefix(root).unwrap_or(path).display().to_string()
+    path.trim_prefix(root).display().to_string()
 }
 
 /// Lists the files with this extension under a directory, sorted, skipping hidden and `target` directories.
@@ -490,7 +490,7 @@ fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
         return found;
     };
     for path in entries.flatten().map(|entry| entry.path()) {
-        let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+        let name = path.file_name().map_or_default(|name| name.to_string_lossy().into_owned());
         if path.is_dir() {
             if name != "target" && !name.starts_with('.') {
                 found.extend(files(&path, extension));

@@ -20,9 +20,9 @@ pub const MAX_BYTES: u64 = 16 << 20;
 /// The name prefix of temporary files.
 const TEMP_PREFIX: &str = ".new-";
 /// The minimum interval between updates of an entry's last-use time, so that most hits write nothing.
-const TOUCH_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);
+const TOUCH_INTERVAL: Duration = Duration::from_hours(24);
 /// The age at which a temporary file counts as abandoned.
-const ABANDONED_AFTER: Duration = Duration::from_secs(60 * 60);
+const ABANDONED_AFTER: Duration = Duration::from_hours(1);
 
 /// The subfolders for results, hints and module memos.
 const KINDS: [&str; 3] = ["a", "h", "m"];

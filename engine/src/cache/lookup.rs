@@ -136,11 +136,8 @@ fn uncached_result(discharged: Option<Discharged>) -> JobResult {
 /// Computes the jobs' keys and looks them up locally, with one thread per solver worker.
 fn look_up_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, Option<CacheHit>)> {
     let recall = |job: &Job| {
-        let unscheduled = Key::unscheduled(&job.vc, solving.limits.seed);
-        let key = unscheduled.scheduled(job.max_budget);
-        // The result of an earlier release will do, unless costs are compared.
-        let earlier = || cache.look_up(unscheduled, job).filter(|_| cache.has_hints);
-        (key, cache.look_up(key, job).or_else(earlier))
+        let key = job.key(solving.limits.seed);
+        (key, cache.look_up(key, job))
     };
     budget::threads::map(solving.n_workers, jobs, |_, job| recall(job))
 }

@@ -58,7 +58,7 @@ pub(crate) fn configure(
     options: &ApalacheOptions,
     invariants: &[String],
 ) -> Config {
-    let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
+    let mut config = loaded.configuration.as_ref().map_or_default(|found| found.config.clone());
     if options.names_behaviors() {
         replace_specification(loaded, options, &mut config);
     }

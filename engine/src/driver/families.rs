@@ -151,7 +151,7 @@ impl Families<'_> {
         let tests = unbounded.test_assumptions();
         let is_consistent =
             tests.false_facts.is_empty() && tests.untested.is_subset(&model.test_assumptions().untested);
-        self.analyze(Some(unbounded).filter(|_| is_consistent)?)
+        self.analyze(is_consistent.then_some(unbounded)?)
     }
 
     /// The module for another family, unless it then has errors.
@@ -172,7 +172,7 @@ impl Families<'_> {
     /// Proves a family, and then what that has proved with free data. The widest run comes first. They leave `kept` in
     /// the account.
     fn prove(&self, checked: Run, kept: Duration) -> Result<Vec<Run>> {
-        let free = checked.front.model.as_ref().map(ConfiguredModel::with_free_data).unwrap_or_default();
+        let free = checked.front.model.as_ref().map_or_default(ConfiguredModel::with_free_data);
         let stored = |model: &ConfiguredModel| self.stored().position(|it| is_about(it, model));
         if let Some(wide) =
             free.iter().find(|it| stored(it) == Some(0)).and_then(|it| self.analyze(it.clone()))
@@ -199,8 +199,7 @@ impl Families<'_> {
         }
 
         goals.extend(all.filter(|name| !self.selection.selects_theorem(name)));
-        let conjectures =
-            run.proof.as_ref().map(|proof| proof.stored.inferred_invariants()).unwrap_or_default();
+        let conjectures = run.proof.as_ref().map_or_default(|proof| proof.stored.inferred_invariants());
         let narrower = Narrower { goals, conjectures };
 
         // A proof for fixed data has been found already, so these may not take all that is left.

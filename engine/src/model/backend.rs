@@ -74,7 +74,7 @@ pub(super) fn validate(loaded: &mut LoadedModule, config: &Config) -> Option<Str
 }
 
 fn first_message(errors: &[Diagnostic]) -> String {
-    errors.first().map(|error| error.message.clone()).unwrap_or_default()
+    errors.first().map_or_default(|error| error.message.clone())
 }
 
 /// Checks the model within a small budget. The storage gets the state of the search if that reaches a limit.

@@ -37,7 +37,7 @@ pub(super) fn check(
         {
             Ok(model) => model,
             Err(errors) => {
-                let reason = errors.into_iter().next().map(|error| error.message).unwrap_or_default();
+                let reason = errors.into_iter().next().map_or_default(|error| error.message);
                 return (violated, ModelCheck::not_checked(reason));
             }
         };
@@ -62,7 +62,7 @@ pub(super) fn check(
             continue;
         }
 
-        let trace = report.trace().map(|trace| trace.render_changes(&model)).unwrap_or_default();
+        let trace = report.trace().map_or_default(|trace| trace.render_changes(&model));
         let diagnostic = report.diagnostics(&model).into_iter().next();
         violated.extend(diagnostic.map(|it| (name, it.note(trace.trim_end()))));
     }

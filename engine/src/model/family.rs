@@ -277,7 +277,7 @@ fn unqualified(name: &str) -> &str {
 fn binding_text(binding: &Binding) -> Option<String> {
     let args: Vec<String> = binding.args.iter().map(ToString::to_string).collect();
     let args = if args.is_empty() { String::new() } else { format!("({})", args.join(", ")) };
-    let module = binding.module.as_ref().map(|module| format!("[{}]", module.text)).unwrap_or_default();
+    let module = binding.module.as_ref().map_or_default(|module| format!("[{}]", module.text));
     let name = &binding.name.text;
     match &binding.to {
         Replacement::Value(value) => Some(format!("{name}{args} ={module} {value}")),

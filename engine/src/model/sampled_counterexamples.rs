@@ -199,7 +199,7 @@ impl ConfiguredModel {
             ),
             kind,
             n_steps: violation.trace.length(),
-            action: violation.trace.steps.last().map(|it| it.label.action.clone()).unwrap_or_default(),
+            action: violation.trace.steps.last().map_or_default(|it| it.label.action.clone()),
             span: violation.span,
             name: violation.name,
             constants: constants.clone(),

@@ -175,7 +175,7 @@ pub(super) fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Opti
 
 /// Whether an invariant or a property of a configuration from [`model_of`] checks this theorem.
 pub(super) fn is_property_of(name: &str, fact: &Fact) -> bool {
-    name.strip_suffix(CONCLUSION).unwrap_or(name) == fact.name
+    name.trim_suffix(CONCLUSION) == fact.name
 }
 
 /// The premise and the conclusion of a formula `A => B`, through definitions and parentheses. `\A x : A => B` is read

@@ -4,7 +4,6 @@
 //! that satisfies all candidates is in no inductive subset. The solver would drop both anyway, at a higher cost.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::time::Duration;
 
 use budget::Budget;
@@ -124,7 +123,7 @@ impl Filter<'_> {
             let mut failed = BTreeMap::new();
             let has_ended = std::iter::from_fn(|| check_once(held, &mut failed)).any(|is_last| is_last);
             is_complete.get_or_insert(has_ended);
-            Ok::<_, Infallible>(Answer::Failed(failed))
+            Ok::<_, !>(Answer::Failed(failed))
         };
         let Ok(outcome) = inductive_subset::find(candidates, |_| false, ask_circuit);
         StepCheck { dropped: outcome.dropped, is_complete: is_complete == Some(true) }

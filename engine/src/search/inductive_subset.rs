@@ -53,8 +53,6 @@ pub fn find<C, R, E>(
 
 #[cfg(test)]
 mod tests {
-    use std::convert::Infallible;
-
     use super::*;
 
     /// Each number but 1 needs its predecessor.
@@ -70,7 +68,7 @@ mod tests {
     #[test]
     fn failures_spread_until_the_rest_is_inductive() {
         let mut candidates = vec![1, 2, 4, 5];
-        let Ok(outcome) = find::<_, _, Infallible>(&mut candidates, |_| false, |it| Ok(chain(it)));
+        let Ok(outcome) = find::<_, _, !>(&mut candidates, |_| false, |it| Ok(chain(it)));
         assert_eq!(
             (candidates, outcome),
             (vec![1, 2], Outcome { is_inductive: true, dropped: vec![(4, 3), (5, 4)] })
@@ -79,7 +77,7 @@ mod tests {
 
     #[test]
     fn the_loss_of_a_required_candidate_ends_the_search() {
-        let Ok(outcome) = find::<_, _, Infallible>(&mut vec![1, 4, 5], |it| *it == 4, |it| Ok(chain(it)));
+        let Ok(outcome) = find::<_, _, !>(&mut vec![1, 4, 5], |it| *it == 4, |it| Ok(chain(it)));
         assert_eq!(outcome, Outcome { is_inductive: false, dropped: vec![(4, 3)] });
     }
 }

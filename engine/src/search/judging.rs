@@ -271,7 +271,7 @@ impl Panel {
 
     fn owners(&self, conjunct: &Leaf) -> Vec<GoalId> {
         let found = self.conjuncts.iter().find(|(it, _)| key(&it.formula) == key(&conjunct.formula));
-        found.map(|(_, owners)| owners.clone()).unwrap_or_default()
+        found.map_or_default(|(_, owners)| owners.clone())
     }
 
     /// Records an answer for some theorems, unless they have one that is more useful. Passes on each counterexample.

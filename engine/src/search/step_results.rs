@@ -62,7 +62,8 @@ fn digest(value: impl Hash) -> Digest {
 
 fn entry_name(front: &Front, solving: &Solving<'_>) -> String {
     format!(
-        "steps {} {} {:?}",
+        "steps {} {} {} {:?}",
+        solver::canonical::solver_build(),
         front.identity(solving.is_strict),
         crate::identity::STAGES,
         (solving.rlimit, solving.limits)

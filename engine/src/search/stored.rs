@@ -261,7 +261,7 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
             && matches!(step.method, Method::Derived { .. })
             && prover.pool.goals[goal].proof.is_none()
         {
-            let failed = prover.pool.latest(goal).map(|id| prover.failed_obligations(id)).unwrap_or_default();
+            let failed = prover.pool.latest(goal).map_or_default(|id| prover.failed_obligations(id));
             let failed: Vec<_> =
                 failed.iter().map(|idx| &prover.pool.decomposition.tree.obligations[*idx].id).collect();
             tracing::info!(theorem = step.theorem, ?failed, "the stored proof does not fit");

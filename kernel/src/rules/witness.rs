@@ -77,7 +77,7 @@ pub(crate) fn split_by_witness(
         branch.conjuncts.contains(conjunct)
             && !conjunct.subterms().iter().any(|term| branch.variables.contains(term))
     };
-    let mut parts = chosen.first().map(|branch| branch.conjuncts.clone()).unwrap_or_default();
+    let mut parts = chosen.first().map_or_default(|branch| branch.conjuncts.clone());
     parts.retain(|conjunct| chosen.iter().all(|branch| is_free_conjunct(conjunct, branch)));
     for branch in &mut chosen {
         branch.conjuncts.retain(|conjunct| !parts.contains(conjunct));

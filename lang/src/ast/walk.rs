@@ -120,7 +120,7 @@ impl Module {
 
     /// The name of a standard module without that suffix.
     pub fn standard_name(&self) -> &str {
-        self.name.text.strip_suffix(Self::BUILT_IN_SUFFIX).unwrap_or(&self.name.text)
+        self.name.text.trim_suffix(Self::BUILT_IN_SUFFIX)
     }
 
     /// The modules that this one extends or instantiates, except those nested in it.

@@ -364,8 +364,7 @@ mod tests {
         let Checked { value, diagnostics } = parsed(text);
         assert_eq!(diagnostics, []);
         let show = |binding: &Binding| {
-            let module =
-                binding.module.as_ref().map(|module| format!("[{}]", module.text)).unwrap_or_default();
+            let module = binding.module.as_ref().map_or_default(|module| format!("[{}]", module.text));
             let args = binding.args.iter().fold(String::new(), |all, arg| format!("{all}({arg})"));
             match &binding.to {
                 Replacement::Value(value) => format!("{}{args} ={module} {value}", binding.name.text),

@@ -365,7 +365,7 @@ impl<'s> Builder<'s> {
 
     /// A string without its quotes and with its escapes resolved.
     pub(super) fn string(&mut self, start: u32, text: &str, end: u32) -> Tree {
-        let inside = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(text);
+        let inside = text.strip_circumfix('"', '"').unwrap_or(text);
         let mut value = String::with_capacity(inside.len());
         let mut letters = inside.chars();
         while let Some(letter) = letters.next() {

@@ -35,9 +35,7 @@ pub(super) enum Kind {
     Name,
     /// `TRUE`, `FALSE`, `BOOLEAN`, `STRING`: built-in names that cannot be redefined.
     Given,
-    #[regex(r"\\[bB][01]+", priority = 12)]
-    #[regex(r"\\[oO][0-7]+", priority = 12)]
-    #[regex(r"\\[hH][0-9a-fA-F]+", priority = 12)]
+    #[regex(r"\\([bB][01]+|[oO][0-7]+|[hH][0-9a-fA-F]+)", priority = 12)]
     Number,
     Text,
     #[token("@")]

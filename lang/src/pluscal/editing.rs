@@ -9,7 +9,7 @@ use crate::source::{FileId, Span};
 /// The tokens of the modules and of the algorithm of a file, in order.
 pub fn token_spans(file: FileId, text: &str) -> Vec<Span> {
     let of_modules = tokenize(file, text, module_start(text).unwrap_or(text.len()));
-    let of_algorithm = Source::find(file, text).map(|source| source.tokens).unwrap_or_default();
+    let of_algorithm = Source::find(file, text).map_or_default(|source| source.tokens);
     let mut spans: Vec<Span> = of_modules.iter().chain(&of_algorithm).map(|token| token.span).collect();
     spans.sort_unstable();
     spans.dedup();
@@ -18,7 +18,7 @@ pub fn token_spans(file: FileId, text: &str) -> Vec<Span> {
 
 /// The words of the algorithm that may refer to a declaration, and so are no fields of records.
 pub fn names_in_algorithm(file: FileId, text: &str) -> Vec<Span> {
-    let tokens = Source::find(file, text).map(|source| source.tokens).unwrap_or_default();
+    let tokens = Source::find(file, text).map_or_default(|source| source.tokens);
     let mut brackets = Vec::new();
     let mut names = Vec::new();
     for (position, token) in tokens.iter().enumerate().skip(1) {

@@ -114,7 +114,7 @@ impl Settings {
                 self.options.fairness = Some(fairness);
                 Ok(())
             };
-            match word.strip_prefix('-').unwrap_or(word) {
+            match word.trim_prefix('-') {
                 "wf" => set_fairness(Fairness::Weak)?,
                 "sf" => set_fairness(Fairness::Strong)?,
                 "wfNext" => set_fairness(Fairness::WeakNext)?,

@@ -319,7 +319,7 @@ impl<'a> Resolver<'a> {
 
     /// Resolves one definition of a `LET` and binds it until the scope is left.
     pub(super) fn let_definition(&mut self, unit: &'a ast::Unit) {
-        let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
+        let owner = self.defining.last().map_or_default(|owner| format!("{owner}."));
         match &unit.kind {
             ast::UnitKind::Operator(def) => {
                 let (meaning, announced) = self.operator(def, &owner);

@@ -122,10 +122,7 @@ impl Resolver<'_> {
                 let known = operands.split_off(2).into_iter().find(|it| matches!(it.kind, K::Temporal(..)));
                 let step = self.make(K::Temporal(TemporalOp::AngleAction, operands.clone()), span);
                 let enabled = known.or_else(|| self.enabled_in_instance(&step, marks));
-                K::Temporal(
-                    name,
-                    enabled.map(|enabled| [operands, vec![enabled]].concat()).unwrap_or_default(),
-                )
+                K::Temporal(name, enabled.map_or_default(|enabled| [operands, vec![enabled]].concat()))
             }
             kind => kind,
         };

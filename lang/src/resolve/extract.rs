@@ -19,7 +19,7 @@ impl<'a> Resolver<'a> {
     /// of it.
     pub(super) fn named_part(&mut self, expr: &Expr) -> Expr {
         let (span, inner) = (expr.span, self.out.defs.len());
-        let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
+        let owner = self.defining.last().map_or_default(|owner| format!("{owner}."));
         let name = format!("{owner}part{inner}");
         let Meaning::Def { id, captured, .. } =
             self.define(name, Vec::new(), expr.clone(), span, inner, None)

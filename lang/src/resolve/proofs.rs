@@ -162,7 +162,7 @@ impl<'a> Resolver<'a> {
         };
 
         let theorem = self.out.proofs.claims.push(Claim {
-            name: name.map(|it| format!("{}{}", self.scope.prefix, it.text)).unwrap_or_default(),
+            name: name.map_or_default(|it| format!("{}{}", self.scope.prefix, it.text)),
             span,
             formula,
             basis: Basis::Missing,
@@ -237,7 +237,7 @@ impl<'a> Resolver<'a> {
     ) -> ClaimId {
         let name = name.filter(|it| !it.text.ends_with('>'));
         let claim = Claim {
-            name: name.map(|it| it.text.clone()).unwrap_or_default(),
+            name: name.map_or_default(|it| it.text.clone()),
             span: formula.span,
             formula: self.detached(formula),
             basis,

@@ -447,7 +447,7 @@ impl<'a> Resolver<'a> {
 
     /// Lifts `LAMBDA x, y : e` to a definition of its own.
     fn lambda(&mut self, params: &'a [ast::Name], body: &'a ast::Expr, span: Span) -> Meaning {
-        let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
+        let owner = self.defining.last().map_or_default(|owner| format!("{owner}."));
         let name = format!("{owner}LAMBDA");
         let mark = self.scope.enter();
         let lambda_params: Vec<LocalId> = params.iter().map(|param| self.param(param)).collect();

@@ -199,7 +199,7 @@ fn the_image_of_a_step() {
     assert!(fixture.image("Refines", [(0, 0), (1, 0)]).is_none());
     assert!(fixture.image("Refines", [(5, 0), (5, 1)]).is_none());
     let found = fixture.image("Refines", [(2, 0), (1, 1)]).expect("no abstract step");
-    assert!(found.parameters.is_empty());
+    assert_eq!(found.parameters, []);
     let [watched] = found.components.as_slice() else { panic!("{:?}", found.components) };
     assert_eq!((&watched.before, &watched.after), (&Some(Value::Int(2)), &Some(Value::Int(1))));
     let refusals: Vec<(&str, usize)> =

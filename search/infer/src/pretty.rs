@@ -319,7 +319,7 @@ fn quantifier_prefix(module: &Module, binders: &[(LocalId, Expr)], guards: &[Opt
     // Printing an implication gives its premise the parentheses that it needs.
     let implication =
         |it: &Expr| print(module, &formula(K::Implies(it.clone(), formula(K::Bool(true), it)), it));
-    let guard = guards[0].as_ref().map(implication).unwrap_or_default();
+    let guard = guards[0].as_ref().map_or_default(implication);
     let rest = quantifier_prefix(module, inner, &guards[outer.len()..]);
     format!("{}\\A {} : {rest}", guard.trim_end_matches("TRUE"), groups.join(", "))
 }

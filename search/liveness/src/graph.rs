@@ -65,7 +65,7 @@ impl<'a> Graph<'a> {
         let mut graph = Self { worlds, frames: Vec::new(), nodes: Vec::new(), edges: Vec::new() };
         for (position, world) in worlds.iter().enumerate().filter(|(_, world)| !world.states.is_empty()) {
             let evaluator = Evaluator::new(module, &world.instance, Bounds::Bounded);
-            let all = assignments(module, &evaluator, &[], fixed).map(|(all, _)| all).unwrap_or_default();
+            let all = assignments(module, &evaluator, &[], fixed).map_or_default(|(all, _)| all);
             let limit = if world.is_reachable { MAX_FRAMES } else { MAX_COUNTEREXAMPLE_FRAMES };
             for names in spread(all, limit) {
                 let (frame, first) = (graph.frames.len(), graph.nodes.len());

@@ -226,8 +226,7 @@ impl<'a> Table<'a> {
             let moment = Moment { now: Some(graph.state(edge.from)), next: Some(graph.state(edge.to)) };
             let evaluate = |term: &Expr| self.evaluators[frame.world].value_with(term, &names, moment).ok();
             let has_other_form = !memo.expanded.same_node(&memo.term);
-            let value =
-                evaluate(&memo.expanded).or_else(|| evaluate(Some(&memo.term).filter(|_| has_other_form)?));
+            let value = evaluate(&memo.expanded).or_else(|| evaluate(has_other_form.then_some(&memo.term)?));
             results.n_polls.set(memo.max_polls - self.store.n_polls_left.get());
             value.map_or(UNDEFINED, |value| self.encode(&value))
         })

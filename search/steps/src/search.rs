@@ -356,8 +356,8 @@ impl Search<'_> {
     }
 
     fn obligation(&mut self, id: LeafId, selected: &Citations, stage: Stage) -> Option<Obligation> {
-        let built = Some(id)
-            .filter(|_| !self.pool.is_exhausted())
+        let built = (!self.pool.is_exhausted())
+            .then_some(id)
             .map(|id| self.kernel.obligation(id, &selected.claims, &selected.defs))?;
         let mut obligation =
             built.map_err(|reason| self.results.entry(id).or_default().obstacle = Some(reason)).ok()?;

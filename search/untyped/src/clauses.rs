@@ -70,7 +70,7 @@ fn clauses_of(scope: &Scope, values: &Values) -> Vec<(usize, Proposal)> {
         let mut parts = premises.iter().filter_map(|premise| {
             let (cost, mut part) =
                 clause(scope, &format!("({} => {conclusion})", premise.text), &[premise, literal])?;
-            let string = premise.value.as_ref().and_then(|it| it.strip_prefix('"')?.strip_suffix('"'));
+            let string = premise.value.as_ref().and_then(|it| it.strip_circumfix('"', '"'));
             part.words.extend(string.map(str::to_owned));
             Some((cost, part))
         });

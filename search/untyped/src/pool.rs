@@ -12,6 +12,7 @@ use std::time::Duration;
 use budget::stop::Stop;
 use kernel::{Answer, Query, Solver};
 use solver::backend::{self, Backend, Limits, SolverError};
+use solver::canonical::solver_build;
 use solver::script::Script;
 
 /// The resource units that take as long as starting a query.
@@ -216,9 +217,11 @@ impl Solver for Pool {
     }
 
     fn solve(&self, queries: &[Query]) -> Vec<Answer> {
+        // The results of another solver, as in a saved run, must not be found.
+        let build = solver_build();
         let key = |Query { script, rlimit, mbqi, is_guided, depth, .. }: &Query| {
             let method = if *is_guided { "guided".to_owned() } else { format!("{mbqi} {depth:?}") };
-            blake3::hash(format!("{rlimit} {method} {script}").as_bytes()).to_hex().to_string()
+            blake3::hash(format!("{build} {rlimit} {method} {script}").as_bytes()).to_hex().to_string()
         };
         let keys: Vec<String> = queries.iter().map(key).collect();
         let mut new: Vec<(&String, &Query)> = Vec::new();
@@ -236,9 +239,7 @@ impl Solver for Pool {
                 results.insert(key.clone(), result.clone());
             }
         }
-        keys.iter()
-            .map(|key| results.get(key).map(|result| result.answer.clone()).unwrap_or_default())
-            .collect()
+        keys.iter().map(|key| results.get(key).map_or_default(|result| result.answer.clone())).collect()
     }
 
     fn count_steps(&self, n_steps: usize) {

@@ -123,6 +123,7 @@ const GUIDED_ALL: Stage = Stage { selection: Selection::All, rlimit: 1_500_000, 
 const GUIDED_LONGER: Stage = Stage { rlimit: 10_000_000, ..GUIDED_STATED };
 
 /// For a bound on a size for each number of a range, where a member that moves up has been counted one level below.
+/// Every two sizes are compared, so it has no axiom that would add a set.
 const LEVELS: Stage =
     Stage { compares_levels: true, hides_arithmetic: false, rlimit: 3_000_000, ..GUIDED_STATED };
 
@@ -532,7 +533,9 @@ fn with_facts(
     let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
     let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
-        "axiom Pigeonhole" | "axiom OneMore" | "axiom AtMostOne" if stage.compares_levels => false,
+        name if stage.compares_levels && symbols(&axiom.formula).iter().any(|it| is_count(it)) => {
+            matches!(name, "axiom Size" | "axiom SubsetSize")
+        }
         "axiom Removal" => stage.counts_members,
         "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize" if stage.counts_members => false,
         "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),

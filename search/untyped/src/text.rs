@@ -148,11 +148,11 @@ fn selector(key: &str) -> String {
         it.starts_with(|c: char| c.is_ascii_lowercase())
             && it.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
     };
-    let field = key.strip_prefix('"').and_then(|it| it.strip_suffix('"')).filter(is_field);
+    let field = key.strip_circumfix('"', '"').filter(is_field);
     field.map_or_else(|| format!("[{}]", bare(key)), |name| format!(".{name}"))
 }
 
 /// An operand without the parentheses that enclose it. Only an application has others at its start, and none at its end.
 pub(crate) fn bare(operand: &str) -> &str {
-    operand.strip_prefix('(').and_then(|it| it.strip_suffix(')')).unwrap_or(operand)
+    operand.strip_circumfix('(', ')').unwrap_or(operand)
 }

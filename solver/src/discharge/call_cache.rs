@@ -15,7 +15,8 @@ use crate::canonical::Key;
 /// The results of solver calls, by the canonical form of the asserted formulas.
 #[derive(Debug, Default)]
 pub struct CallCache {
-    calls: Mutex<BTreeMap<Key, Call>>,
+    /// A call that exhausts its budget says nothing about other budgets, so that is part of its key.
+    calls: Mutex<BTreeMap<(Key, Option<u32>), Call>>,
     /// The number of batches of jobs that have begun.
     n_batches: AtomicUsize,
 }
@@ -44,7 +45,7 @@ impl Call {
 }
 
 impl CallCache {
-    fn calls(&self) -> MutexGuard<'_, BTreeMap<Key, Call>> {
+    fn calls(&self) -> MutexGuard<'_, BTreeMap<(Key, Option<u32>), Call>> {
         self.calls.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -55,8 +56,8 @@ impl CallCache {
     /// The result of asserting all hypotheses of a condition with the settings of a stage, if it is known.
     pub(super) fn look_up(&self, key: Key, vc: &Vc, stage: &Stage) -> Option<Hit> {
         let calls = self.calls();
-        let finished = calls.get(&key).filter(|call| call.fits_in(stage.rlimit));
-        let call = finished.or_else(|| calls.get(&key.scheduled(stage.rlimit)))?;
+        let finished = calls.get(&(key, None)).filter(|call| call.fits_in(stage.rlimit));
+        let call = finished.or_else(|| calls.get(&(key, Some(stage.rlimit))))?;
         let mut check = call.check.clone();
         if let Answer::Unsat { core } = &mut check.answer {
             *core = call.core.iter().map(|position| vc.hypotheses[*position].label.clone()).collect();
@@ -74,12 +75,8 @@ impl CallCache {
         };
         let Some(core) = core else { return };
         let batch = self.n_batches.load(Ordering::Relaxed);
-        // A call that exhausts its budget says nothing about other budgets.
-        let key = if check.answer == Answer::Unknown(UnknownReason::ResourceLimit) {
-            key.scheduled(stage.rlimit)
-        } else {
-            key
-        };
+        let key =
+            (key, (check.answer == Answer::Unknown(UnknownReason::ResourceLimit)).then_some(stage.rlimit));
         self.calls().entry(key).or_insert(Call { check: check.clone(), core, budget: stage.rlimit, batch });
     }
 }

@@ -174,7 +174,7 @@ impl<'a> Valuation<'a> {
                 let arguments = arguments.map(|(it, sort)| self.value(it, *sort)).collect();
                 function.entries.insert(arguments, self.value(entry.get_value(), signature.range));
             }
-            function.otherwise = self.value(interpretation.get_else(), signature.range);
+            function.otherwise = interpretation.get_else().map_or(0, |it| self.value(it, signature.range));
         }
         function
     }

@@ -18,7 +18,7 @@ const MAX_TABLE: usize = 4096;
 pub(super) fn read(vc: &Vc, encoded: &Encoded, found: &z3::Model) -> Model {
     let mut reader = Reader { vc, found, elements: BTreeMap::new() };
     for (id, sort) in &encoded.sorts {
-        let universe = found.get_sort_universe(sort).map(|universe| universe.to_vec()).unwrap_or_default();
+        let universe = found.get_sort_universe(sort).map_or_default(|universe| universe.to_vec());
         reader.elements.insert(*id, universe);
     }
     let symbols: Vec<(SymbolId, Interpretation)> = encoded
@@ -91,8 +91,9 @@ impl Reader<'_> {
 
     /// The entries that Z3 lists, and its value for the rest.
     fn partial(&mut self, args: &[VcSort], result: VcSort, declaration: &FuncDecl) -> Interpretation {
+        let any = || Value::Other("any".to_owned());
         let Some(function) = self.found.get_func_interp(declaration) else {
-            return Interpretation { entries: Vec::new(), default: Some(Value::Other("any".to_owned())) };
+            return Interpretation { entries: Vec::new(), default: Some(any()) };
         };
         let entries = function
             .get_entries()
@@ -103,8 +104,8 @@ impl Reader<'_> {
                 (at, self.evaluated(&entry.get_value(), result))
             })
             .collect();
-        let default = Some(self.evaluated(&function.get_else(), result));
-        Interpretation { entries, default }
+        let default = function.get_else().map_or_else(any, |it| self.evaluated(&it, result));
+        Interpretation { entries, default: Some(default) }
     }
 
     fn evaluated(&mut self, term: &Dynamic, sort: VcSort) -> Value {
@@ -156,7 +157,7 @@ fn integer(term: &Dynamic) -> Option<Value> {
     }
     // Large numbers come as text: `123` or `(- 123)`.
     let text = number.to_string();
-    let digits = text.strip_prefix("(- ").and_then(|rest| rest.strip_suffix(')'));
+    let digits = text.strip_circumfix("(- ", ')');
     match digits {
         Some(digits) => digits.parse::<i128>().ok().map(|value| Value::Int(-value)),
         None => text.parse().ok().map(Value::Int),

@@ -1,31 +1,22 @@
 //! Tests of guided instantiation: true claims and their false twins, bad scripts, and random formulas that have a model.
 
-use std::cell::RefCell;
-
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
-use solver::backend::{Answer, Backend, Check, SolverError};
+use solver::backend::{Answer, Check, SolverError};
 use solver::script::Script;
-use solver::worker::Subprocess;
 
 use crate::build::limits;
-use crate::isolation::worker;
 
 const DECLARATIONS: &str = "(declare-sort U 0) (declare-const a U) (declare-const b U) (declare-const c U)
     (declare-fun f (U) U) (declare-fun p (U) Bool) (declare-fun r (U U) Bool) (declare-fun size (U) Int)
     (declare-const h0 Bool) (declare-const h2 Bool)\n";
 const BUDGET: u32 = 30_000;
 
-thread_local! {
-    /// A script sets Z3's thresholds for its whole process, where they would change the results of other tests.
-    static WORKER: RefCell<Subprocess> = RefCell::new(worker());
-}
-
 fn check(assertions: &str) -> Result<Check, SolverError> {
     let text = format!("{DECLARATIONS}{assertions}");
     let script =
         Script { text, rlimit: BUDGET, mbqi: false, is_guided: true, depth: [0, 0], n_assumptions: 3 };
-    WORKER.with_borrow_mut(|worker| worker.check_script(&script, limits()))
+    script.check(limits())
 }
 
 fn is_unsat(assertions: &str) -> bool {
@@ -122,8 +113,7 @@ struct Structure {
 /// The values of the variables `x0`, `x1` and `x2`.
 type Binding = [usize; 3];
 
-/// The binding is borrowed because Rust 1.95 miscompiles two calls that get the same array, if the first changes its copy.
-type Meaning<T> = dyn Fn(&Binding) -> T;
+type Meaning<T> = dyn Fn(Binding) -> T;
 
 /// A term or formula with its value for each binding.
 struct Evaluated<T> {
@@ -204,7 +194,7 @@ impl Structure {
         let left = self.formula(depth - 1, bound);
         let right = self.formula(depth - 1, bound);
         let text = format!("({} {} {})", ["and", "or", "=>", "="][choice], left.text, right.text);
-        let value = move |it: &Binding| {
+        let value = move |it: Binding| {
             let left = (left.value)(it);
             let right = (right.value)(it);
             [left && right, left || right, !left || right, left == right][choice]
@@ -220,11 +210,10 @@ impl Structure {
         } else {
             format!("(exists ((x{x} U)) (and (or (p x{x}) (not (p x{x}))) {text}))")
         };
-        let value = move |outer: &Binding| {
-            let mut binding = *outer;
+        let value = move |mut binding: Binding| {
             let mut truths = (0..3).map(|member| {
                 binding[x] = member;
-                value(&binding)
+                value(binding)
             });
             if is_universal { truths.all(|it| it) } else { truths.any(|it| it) }
         };
@@ -244,7 +233,7 @@ fn only_false_formulas_contradict_a_structure() {
         let mut structure = Structure::new(seed);
         let Evaluated { text, value } = structure.formula(4, &[]);
         let script = format!("{}(assert {text})", structure.description());
-        if value(&[0; 3]) {
+        if value([0; 3]) {
             assert!(!is_unsat(&script), "{script}");
         } else {
             n_false += 1;

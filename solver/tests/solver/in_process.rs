@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use solver::model::Value;
-use solver::z3::{LINKED, PINNED_VERSION, Z3, is_pinned_version, z3_version};
+use solver::z3::{LINKED, PINNED_VERSION, Z3, z3_version};
 use vcgen::vc::{Stage, Term, Vc, VcSort};
 
 use crate::build::{
@@ -27,8 +27,8 @@ fn the_pinned_version_is_inside() {
     if LINKED == "system" {
         return;
     }
-    assert_eq!(PINNED_VERSION, "4.16.0");
-    assert!(is_pinned_version(), "{} is inside", z3_version());
+    assert_eq!(PINNED_VERSION, "5.5.0");
+    assert!(z3_version().starts_with(PINNED_VERSION), "{} is inside", z3_version());
 }
 
 #[test]

@@ -5,16 +5,48 @@ use std::process::{Command, Output};
 use std::time::Duration;
 use std::{env, fs};
 
-/// Runs `fetch_z3.py` on the folders `data` and `cache` of `home`, with downloads disabled.
-fn fetch(home: &Path, system: &str, machine: &str) -> Output {
-    Command::new("python3")
-        .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("fetch_z3.py"))
-        .arg(home.join("data"))
-        .args([system, machine])
-        .arg(home.join("cache"))
-        .env("PAXPROVE_Z3_WHEEL", home.join("missing.whl"))
+/// Writes a wheel and a source archive whose only file has the given text, and runs `fetch_z3.py` with their hashes in
+/// place of the real ones.
+const FETCH: &str = r#"
+import hashlib, io, os, pathlib, sys, tarfile, zipfile, fetch_z3
+text = sys.stdin.buffer.read()
+wheel, source = os.environ["PAXPROVE_Z3_WHEEL"], os.environ["PAXPROVE_Z3_SOURCE"]
+with zipfile.ZipFile(wheel, "w") as archive:
+    for name in ["libz3.so", "libz3.dll"]:
+        archive.writestr(f"z3/lib/{name}", text)
+with tarfile.open(source, "w:gz") as archive:
+    member = tarfile.TarInfo(f"z3_solver-{fetch_z3.VERSION}/core/CMakeLists.txt")
+    member.size = len(text)
+    archive.addfile(member, io.BytesIO(text))
+digest = lambda path: hashlib.sha256(pathlib.Path(path).read_bytes()).hexdigest()
+if text != b"forged":
+    fetch_z3.WHEELS = {key: (tag, digest(wheel), name) for key, (tag, _, name) in fetch_z3.WHEELS.items()}
+    fetch_z3.SOURCE_HASH = digest(source)
+fetch_z3.main()
+"#;
+
+/// Fetches into the folder `data` of a new home.
+fn fetch(what: &[&str], text: &str) -> (tempfile::TempDir, Output) {
+    let home = tempfile::tempdir().expect("a folder");
+    fs::write(home.path().join("text"), text).expect("a file");
+    let output = Command::new("python3")
+        .args(["-B", "-c", FETCH])
+        .arg(home.path().join("data"))
+        .args(what)
+        .env("PAXPROVE_Z3_WHEEL", home.path().join("z3.whl"))
+        .env("PAXPROVE_Z3_SOURCE", home.path().join("z3.tar.gz"))
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .stdin(fs::File::open(home.path().join("text")).expect("a file"))
         .output()
-        .expect("python3 starts")
+        .expect("python3 starts");
+    (home, output)
+}
+
+/// Like [`fetch`], which must succeed.
+fn install(what: &[&str], text: &str) -> tempfile::TempDir {
+    let (home, output) = fetch(what, text);
+    assert!(output.status.success(), "{output:?}");
+    home
 }
 
 #[test]
@@ -36,34 +68,31 @@ fn z3_is_not_loaded_from_the_cache_folder() {
 }
 
 #[test]
-fn a_cached_download_is_reused_and_outlives_the_cache() {
-    let home = tempfile::tempdir().unwrap();
-    let cache = home.path().join("cache");
-    fs::create_dir(&cache).unwrap();
-    fs::write(cache.join("libz3.so"), "library").unwrap();
-    let output = fetch(home.path(), "linux", "x86_64");
-    assert!(output.status.success(), "{output:?}");
-    assert!(cache.join("libz3.so").is_file(), "older programs load the original");
-    fs::remove_dir_all(&cache).unwrap();
-    for name in ["libz3.so", "libz3.so.4.16"] {
+fn a_library_is_installed_for_the_linker_and_the_loader() {
+    let home = install(&["linux", "x86_64"], "library");
+    for name in ["libz3.so", "libz3.so.5.5"] {
         assert_eq!(fs::read_to_string(home.path().join("data").join(name)).unwrap(), "library");
     }
 }
 
-/// Installs a DLL with these bytes, and returns the home.
-fn install_dll(bytes: &str) -> tempfile::TempDir {
-    let home = tempfile::tempdir().expect("a folder");
-    fs::create_dir(home.path().join("cache")).expect("a folder");
-    fs::write(home.path().join("cache/libz3.dll"), bytes).expect("a file");
+#[test]
+fn the_source_is_unpacked() {
+    let home = install(&["source"], "project(Z3)");
+    assert_eq!(fs::read_to_string(home.path().join("data/CMakeLists.txt")).unwrap(), "project(Z3)");
+}
 
-    let output = fetch(home.path(), "windows", "x86_64");
-    assert!(output.status.success(), "{output:?}");
-    home
+#[test]
+fn a_file_with_another_hash_is_refused() {
+    for (what, file) in [(&["linux", "x86_64"][..], "libz3.so"), (&["source"], "CMakeLists.txt")] {
+        let (home, output) = fetch(what, "forged");
+        assert!(String::from_utf8_lossy(&output.stderr).contains(" has sha256 "), "{output:?}");
+        assert!(!output.status.success() && !home.path().join("data").join(file).exists());
+    }
 }
 
 #[test]
 fn the_functions_of_a_dll_are_listed() {
-    let home = install_dll("\0Z3_mk_and\0Z3_mk_or\0Z3_mk_not failed\0");
+    let home = install(&["windows", "x86_64"], "\0Z3_mk_and\0Z3_mk_or\0Z3_mk_not failed\0");
     let exports = fs::read_to_string(home.path().join("data/libz3.def")).unwrap();
 
     assert_eq!(exports, "LIBRARY libz3.dll\nEXPORTS\nZ3_mk_and\nZ3_mk_or\n");
@@ -72,7 +101,7 @@ fn the_functions_of_a_dll_are_listed() {
 /// Otherwise Cargo takes it for changed, and the next command builds half of the program again.
 #[test]
 fn a_library_is_older_than_the_build_that_installs_it() {
-    let home = install_dll("library");
+    let home = install(&["windows", "x86_64"], "library");
     let modified = fs::metadata(home.path().join("data/libz3.dll")).unwrap().modified().unwrap();
 
     assert!(modified.elapsed().unwrap() > Duration::from_secs(100_000));
@@ -80,10 +109,12 @@ fn a_library_is_older_than_the_build_that_installs_it() {
 
 #[test]
 fn a_platform_without_a_library_is_refused() {
-    let home = tempfile::tempdir().unwrap();
-    let output = fetch(home.path(), "macos", "x86_64");
-    assert!(!output.status.success());
-    assert_eq!(String::from_utf8_lossy(&output.stderr), "there is no prebuilt Z3 for macos on x86_64\n");
+    let (_, output) = fetch(&["freebsd", "x86_64"], "library");
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        !output.status.success() && error.ends_with("there is no prebuilt Z3 for freebsd on x86_64\n"),
+        "{error}"
+    );
 }
 
 #[test]

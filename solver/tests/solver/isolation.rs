@@ -143,6 +143,16 @@ fn the_memory_limit_holds() {
 }
 
 #[test]
+fn earlier_checks_do_not_use_up_the_memory_limit() {
+    let mut worker = worker();
+    let little = Limits { memory_mb: 48, ..limits() };
+    for n_checks in 0..600 {
+        let Check { answer, .. } = worker.check(&simple(), &stage(0), little).unwrap();
+        assert!(matches!(answer, Answer::Unsat { .. }), "after {n_checks} checks: {answer:?}");
+    }
+}
+
+#[test]
 fn a_check_under_way_can_be_stopped() {
     let stop = Arc::new(AtomicBool::new(false));
     let program = PathBuf::from(env!("CARGO_BIN_EXE_solve-worker"));

@@ -13,8 +13,11 @@ fn ask(vc: &Vc, stage: &Stage) -> SatResult {
     let mut params = Params::new();
     params.set_bool("auto_config", false);
     params.set_bool("mbqi", stage.mbqi);
-    solver.set_params(&params);
-    solver.from_string(text.clone());
+    // Other tests leave their limits in the parameters of the process.
+    params.set_u32("rlimit", 0);
+    params.set_u32("timeout", u32::MAX);
+    solver.set_params(&params).expect("known parameters");
+    assert_eq!(solver.load_smtlib2(text.clone()), Ok(()), "{text}");
     let n_asserted = vc.hypotheses.iter().filter(|hypothesis| hypothesis.tier <= stage.tier).count();
     assert_eq!(
         solver.get_assertions().len(),

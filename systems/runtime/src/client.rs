@@ -31,7 +31,7 @@ impl Client {
             stream.set_nodelay(true)?;
             BufReader::new(stream)
         };
-        let frame = frame::encode(&Frame::Request { encoded: &postcard::to_stdvec(request)? })?;
+        let frame = frame::encode(&Frame::Request { encoded: &postcard::to_vec(request)? })?;
         frame::check(&frame)?;
         stream.write_all(&frame).await?;
         let response = postcard::from_bytes(&frame::read(&mut stream).await?)?;

@@ -34,7 +34,8 @@ pub(crate) enum Frame<'a> {
 
 /// A value as a frame, with its length. It may be too long to be sent.
 pub(crate) fn encode(value: &impl Serialize) -> Result<Vec<u8>> {
-    let mut bytes = postcard::to_extend(value, vec![0; 4])?;
+    let mut bytes = vec![0; 4];
+    postcard::to_extend(value, &mut bytes)?;
     let length = bytes.len() - 4;
     bytes[..4].copy_from_slice(&u32::try_from(length)?.to_le_bytes());
     Ok(bytes)

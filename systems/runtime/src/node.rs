@@ -50,7 +50,7 @@ fn convert_record<S: Service>(bytes: &[u8]) -> Result<Vec<u8>> {
     }
 
     ensure!(rest.is_empty(), "it has {} bytes more than this specification reads", rest.len());
-    Ok(postcard::to_stdvec(&record)?)
+    Ok(postcard::to_vec(&record)?)
 }
 
 /// A state machine, with the steps and outputs that are not yet durable.
@@ -118,7 +118,7 @@ impl<S: Service> Node<S> {
 
     /// Sends a hint to all other nodes, at once and unreliably.
     pub fn broadcast(&self, hint: &S::Hint) -> Result<()> {
-        let hint = Frame::Hint { from: self.index, encoded: &postcard::to_stdvec(hint)? };
+        let hint = Frame::Hint { from: self.index, encoded: &postcard::to_vec(hint)? };
         let frame: Arc<[u8]> = frame::encode(&hint)?.into();
         for link in self.links.iter().flatten() {
             link.send(Command::Hint(frame.clone()));
@@ -193,7 +193,7 @@ impl<S: Service> Node<S> {
             service.advance(self)?;
         }
         if std::mem::take(&mut self.must_sync) && !self.record.effects.is_empty() {
-            wal.append(&postcard::to_stdvec(&self.record)?).context("cannot write the log")?;
+            wal.append(&postcard::to_vec(&self.record)?).context("cannot write the log")?;
             self.record.effects.clear();
             self.record.trace.clear();
         }
@@ -213,7 +213,7 @@ impl<S: Service> Node<S> {
     fn encode(&mut self, service: &S, message: &MessageOf<S>) -> Result<(u64, Arc<[u8]>)> {
         self.next_number += 1;
         let (from, number, clock) = (self.index, self.next_number, self.record.clock);
-        let encoded = &postcard::to_stdvec(message)?;
+        let encoded = &postcard::to_vec(message)?;
         let frame = Frame::Message { from, number, clock, encoded, signature: &service.sign(encoded) };
         Ok((number, frame::encode(&frame)?.into()))
     }

@@ -69,6 +69,6 @@ impl KernelSearch {
         let stop = Stop::default();
         let limits = Limits { timeout: super::CALL_TIME, ..local_limits() };
         let pool = Pool::new([z3()], limits, &stop).with_budget(BUDGET);
-        untyped::prove(&request, &pool).map(|it| it.proofs.into_keys().collect()).unwrap_or_default()
+        untyped::prove(&request, &pool).map_or_default(|it| it.proofs.into_keys().collect())
     }
 }

@@ -17,7 +17,7 @@ pub(super) fn of_model(model: &LoadedModule, run: &Run) -> Vec<Mutant> {
     // The mutation operators start from the theorems, which the configuration adds after all other units.
     let mut with_theorems = model.clone();
     engine::model::prepare(&mut with_theorems, &[]);
-    let sorts = run.front.typed.as_ref().map(sorts_by_span).unwrap_or_default();
+    let sorts = run.front.typed.as_ref().map_or_default(sorts_by_span);
     let mut of_modules = candidate_mutants(&own_modules(&with_theorems), &sorts, &[]);
     let configuration = model.configuration.as_ref();
     of_modules.retain(|it| {

@@ -109,40 +109,42 @@ impl Tactic {
 
 /// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 29] = [
+/// A deep attempt keeps a low eager depth: Z3 makes lazy instances cheapest first, and only when it is otherwise done.
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 30] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
     (Selection::Core, Tactic::Simplified, [12, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
-    (Selection::Slice, Tactic::Plain, [8, 40], 600),
-    (Selection::Slice, Tactic::Opaque, [8, 40], 600),
+    (Selection::Core, Tactic::Plain, [6, 40], 600),
+    (Selection::Slice, Tactic::Plain, [6, 40], 600),
+    (Selection::Slice, Tactic::Opaque, [6, 40], 600),
     (Selection::Core, Tactic::Guards, [12, 12], 200),
-    (Selection::Core, Tactic::Members, [8, 40], 200),
+    (Selection::Core, Tactic::Members, [6, 40], 200),
     (Selection::Core, Tactic::Guided, [0, 0], 800),
     (Selection::Core, Tactic::Integers, [22, 22], 300),
     (Selection::Core, Tactic::Members, [12, 12], 400),
     (Selection::Core, Tactic::Unfolded, [18, 18], 300),
     (Selection::Core, Tactic::Extensional, [26, 26], 300),
-    (Selection::Before, Tactic::Plain, [8, 40], 300),
-    (Selection::Typed, Tactic::Plain, [8, 40], 700),
-    (Selection::Lean, Tactic::Plain, [8, 40], 600),
+    (Selection::Before, Tactic::Plain, [6, 40], 300),
+    (Selection::Typed, Tactic::Plain, [6, 40], 700),
+    (Selection::Lean, Tactic::Plain, [6, 40], 600),
     (Selection::Typed, Tactic::Guided, [0, 0], 2_000),
-    (Selection::Core, Tactic::Integers, [35, 35], 1_000),
+    (Selection::Core, Tactic::Integers, [22, 35], 1_000),
     (Selection::Near, Tactic::Plain, [4, 12], 1_500),
     (Selection::Core, Tactic::Successors, [19, 19], 300),
-    (Selection::Core, Tactic::Sets, [8, 40], 300),
+    (Selection::Core, Tactic::Sets, [6, 40], 300),
     (Selection::Near, Tactic::Members, [9, 9], 1_000),
     (Selection::Core, Tactic::Pairs, [18, 18], 500),
     (Selection::Core, Tactic::Models, [16, 16], 300),
     (Selection::Before, Tactic::Plain, [4, 12], 6_000),
     (Selection::Before, Tactic::Guided, [0, 0], 1_000),
-    (Selection::Core, Tactic::Guards, [8, 40], 1_500),
+    (Selection::Core, Tactic::Guards, [6, 40], 1_500),
     (Selection::Core, Tactic::Guards, [20, 20], 2_000),
-    (Selection::Typed, Tactic::Plain, [8, 40], 3_000),
+    (Selection::Typed, Tactic::Plain, [6, 40], 3_000),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
-const N_BRIEF: usize = 8;
+const N_BRIEF: usize = 9;
 /// The greatest budget of a cheap attempt, in resource units.
 const CHEAP: u32 = 300_000;
 
@@ -266,7 +268,7 @@ fn mentions(goal: &GoalView<'_>, using: &[String], names: &[&str]) -> bool {
 
 /// Whether a hypothesis is the equation of a recursive definition, or a law of it as a sum or a selection.
 fn is_about_recursion(hypothesis: &Hypothesis) -> bool {
-    let name = hypothesis.name.strip_suffix('\'').unwrap_or(&hypothesis.name);
+    let name = hypothesis.name.trim_suffix('\'');
     let recursive = name.strip_prefix("sum ").or_else(|| name.strip_prefix("selection ")).unwrap_or(name);
     symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"))
 }

@@ -314,20 +314,14 @@ impl Reader<'_> {
         TheoremOutline {
             origin: if plan.root { Origin::Root } else { Origin::Extended },
             name: plan.name.clone(),
-            method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
+            method: alternative.map_or_default(|it| it.name.clone()),
             is_temporal: self.is_temporal(statement),
             type_premises: plan.assumed_types(verdict.alternative).to_vec(),
             specification: self.decomposition.specification_of(plan.fact),
             uses_instance: is_inherited
                 || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
             uses: verdict.uses.clone(),
-            untyped: self
-                .proof
-                .findings
-                .untyped
-                .get(&plan.name)
-                .map(|it| it.steps.clone())
-                .unwrap_or_default(),
+            untyped: self.proof.findings.untyped.get(&plan.name).map_or_default(|it| it.steps.clone()),
             needs_repetition: false,
             inferred: self.auxiliary_invariants(plan),
             measures: self.measures(&leading_variables(statement)),

@@ -3,7 +3,6 @@
 //! definition.
 
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 
 use engine::search::inductive_subset::{self, Answer};
 use indexmap::IndexSet;
@@ -282,7 +281,7 @@ impl Search<'_, '_> {
             // Any other open conjunct is one of the theorem itself.
             Ok(if failed.len() < open.len() { Answer::Unknown } else { Answer::failed(failed) })
         };
-        let Ok(outcome) = inductive_subset::find::<_, _, Infallible>(&mut candidates, |_| false, ask_kernel);
+        let Ok(outcome) = inductive_subset::find::<_, _, !>(&mut candidates, |_| false, ask_kernel);
         outcome.is_inductive
     }
 
@@ -304,7 +303,7 @@ impl Search<'_, '_> {
 
         let is_main = matches!(rule, Rule::Induction | Rule::Deduction);
         let theorem = self.outline.theorems.iter().find(|it| is_main && it.name == subject);
-        let liveness = theorem.map(|it| it.tactics.clone()).unwrap_or_default();
+        let liveness = theorem.map_or_default(|it| it.tactics.clone());
         self.apply(Step { liveness, ..Step::new(subject, rule, formulas.to_vec()) }, &portfolio)
     }
 

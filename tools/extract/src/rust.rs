@@ -133,7 +133,8 @@ pub(crate) fn generate_crate(
 
 fn manifest(name: &str, options: &Options) -> String {
     let mut manifest = format!(
-        "[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\npublish = false\n\n[dependencies]\n\
+        "[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\nrust-version = \"1.100\"\n\
+         publish = false\n\n[dependencies]\n\
          serde = {{ version = \"1\", features = [\"derive\", \"rc\"] }}\nserde_json = \"1\"\n"
     );
     if let Some(location) = &options.runtime {

@@ -127,7 +127,7 @@ fn proof_text(run: &Run, request: &Request, style: Style) -> String {
 
 /// Renders the comparison for one module; with every difference if `show_all`.
 pub fn render_comparison(module: &BaselineCheck, show_all: bool, request: &Request, style: Style) -> String {
-    let mut out = module.run.as_ref().map(|run| proof_text(run, request, style)).unwrap_or_default();
+    let mut out = module.run.as_ref().map_or_default(|run| proof_text(run, request, style));
     match &module.outcome {
         ComparisonOutcome::NoBaseline { problem } => {
             let _ = writeln!(out, "{}: error: {problem}\nNOT COMPARED", module.file.display());

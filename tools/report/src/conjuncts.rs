@@ -104,12 +104,11 @@ impl<'a> Explained<'a> {
                 (Some(reason), found.notes.iter().flat_map(|note| note.lines()).map(str::to_owned).collect())
             }
             Answer::False(run) => {
-                let lines = located.map(|(module, fact)| trace_lines(module, fact, run)).unwrap_or_default();
+                let lines = located.map_or_default(|(module, fact)| trace_lines(module, fact, run));
                 (Some(format!("violated after {}", counted(run.trace.labels.len(), "step"))), lines)
             }
             Answer::NotInductive(step) => {
-                let (action, lines) =
-                    located.map(|(module, fact)| step_lines(module, fact, step)).unwrap_or_default();
+                let (action, lines) = located.map_or_default(|(module, fact)| step_lines(module, fact, step));
                 (action.map(|action| format!("`{action}` does not preserve it")), lines)
             }
             Answer::Sampled(found) => (Some(found.reason()), found.lines.clone()),
@@ -164,7 +163,7 @@ impl Shown {
         if self.answers.contains(&answer) {
             return String::new();
         }
-        let text = explained.text.map(|text| format!(" `{}`", abridged(text))).unwrap_or_default();
+        let text = explained.text.map_or_default(|text| format!(" `{}`", abridged(text)));
         let mut out = format!("{}{text}: {}", judged.name, answer.1);
         self.answers.push(answer);
 

@@ -127,8 +127,7 @@ pub fn describe_counterexample(
         Some((image, why)) => (description.image, description.evaluation) = (image, why),
         None => {
             description.evaluation = explain_falsity(module, &names, obligation.span, fact, counterexample)
-                .map(|it| it.lines)
-                .unwrap_or_default();
+                .map_or_default(|it| it.lines);
         }
     }
     description.hypotheses = known_hypotheses(module, obligation, fact, counterexample);

@@ -85,7 +85,7 @@ impl Finding {
     /// Merges the counterexample and the trailing notes into the diagnostic.
     #[must_use]
     pub fn flatten(self, request: &Request) -> Self {
-        let notes = self.counterexample.map(|notes| notes.to_notes(request.show_all)).unwrap_or_default();
+        let notes = self.counterexample.map_or_default(|notes| notes.to_notes(request.show_all));
         let diagnostic = notes.into_iter().chain(self.trailing_notes).fold(self.diagnostic, Diagnostic::note);
         Self { diagnostic, counterexample: None, trailing_notes: Vec::new(), ..self }
     }

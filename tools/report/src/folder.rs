@@ -67,7 +67,7 @@ impl Row {
         Self {
             name,
             result,
-            states: run.model.as_ref().map(|it| it.check.n_states.to_string()).unwrap_or_default(),
+            states: run.model.as_ref().map_or_default(|it| it.check.n_states.to_string()),
             proved: proved.unwrap_or_default(),
             detail: run.front.unnamed.describe(&detail),
             has_warnings: !caveats::warnings(run).is_empty(),

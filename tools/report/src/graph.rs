@@ -146,7 +146,7 @@ fn node_tooltip(graph: &Graph, node: usize) -> String {
         [] => "nothing".to_owned(),
         _ => nodes.iter().map(|it| graph.nodes[*it].name.as_str()).collect::<Vec<_>>().join(", "),
     };
-    let status = graph.nodes[node].standing.map(|word| format!(", {word}")).unwrap_or_default();
+    let status = graph.nodes[node].standing.map_or_default(|word| format!(", {word}"));
     let name = &graph.nodes[node].name;
     format!("{name}{status}; depends on {}; used by {}", names(&helpers), names(&helped))
 }

@@ -15,7 +15,8 @@ use base64::prelude::BASE64_STANDARD;
 use engine::driver::Run;
 use engine::unnamed::UnnamedFacts;
 use engine::wording::counted;
-use minijinja::value::ValueKind;
+use minijinja::syntax::SyntaxConfig;
+use minijinja::value::{Serde, ValueKind};
 use minijinja::{AutoEscape, Environment, Value, context};
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
@@ -97,7 +98,7 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
     let modules = pictures.into_iter().zip(prefixes).map(|(picture, prefix)| module(picture, prefix));
     let modules: Vec<Value> = modules
         .zip(runs)
-        .map(|(it, run)| describe_texts(&Value::from_serialize(it), &run.front.unnamed))
+        .map(|(it, run)| describe_texts(&Value::from(Serde(it)), &run.front.unnamed))
         .collect();
 
     let environment = environment()?;
@@ -117,8 +118,8 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
                 "default-src 'none'; script-src 'sha256-{hash}'; style-src 'unsafe-inline'; img-src data:; \
                  base-uri 'none'; form-action 'none'"
             ),
-            costs => Value::from_serialize(&costs),
-            words => Value::from_serialize(&words),
+            costs => Serde(&costs),
+            words => Serde(&words),
         })
     });
     page.context("cannot render the HTML report")
@@ -136,7 +137,7 @@ fn describe_texts(data: &Value, unnamed: &UnnamedFacts) -> Value {
     match (data.as_str(), data.kind()) {
         (Some(text), _) => unnamed.describe(text).into(),
         (_, ValueKind::Seq) => items().map(|it| describe_texts(&it, unnamed)).collect(),
-        (_, ValueKind::Map) => items().map(field).collect(),
+        (_, ValueKind::Map) => Value::from_pairs(items().map(field)),
         _ => data.clone(),
     }
 }
@@ -226,9 +227,8 @@ fn graph_view(graph: &Graph, drawing: &graph::Drawing, has_undrawn: bool) -> Gra
 fn environment() -> Result<Environment<'static>> {
     let mut environment = Environment::new();
     environment.set_auto_escape_callback(|_| AutoEscape::Html);
-    environment.set_trim_blocks(true);
-    environment.set_lstrip_blocks(true);
-    environment.set_keep_trailing_newline(true);
+    let mut syntax = SyntaxConfig::builder();
+    environment.set_syntax(syntax.trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build()?);
     environment.add_filter("anchor", |text: &str| anchor(text));
     environment.add_filter("fragment", |text: &str| fragment(text));
     environment.add_filter("units", format_resource_units);

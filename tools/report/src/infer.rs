@@ -322,8 +322,7 @@ fn conclusion(answer: &InferenceResult) -> Conclusion {
                 .change
                 .assumed
                 .as_ref()
-                .map(|assumption| format!(" and `ASSUME {assumption}`"))
-                .unwrap_or_default();
+                .map_or_default(|assumption| format!(" and `ASSUME {assumption}`"));
             proved(&format!("with {}{assumed}", format_addition(found)))
         }
         InferenceOutcome::Violation(found) => Conclusion::new(match passed_check(answer) {

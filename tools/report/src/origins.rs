@@ -120,8 +120,7 @@ pub fn describe_node(tree: &ProofTree, node: NodeId) -> NodeDescription {
     let tree_node = &tree.nodes[node];
     let parent = tree_node.parent.map(|parent| &tree.nodes[parent]);
     let above = parent.map_or("", |parent| parent.path.as_str());
-    let name =
-        tree_node.path.strip_prefix(above).unwrap_or(&tree_node.path).trim_start_matches('.').to_owned();
+    let name = tree_node.path.trim_prefix(above).trim_start_matches('.').to_owned();
     let (title, why) = match tree_node.title.as_str() {
         _ if parent.is_none() => describe_root(tree, node, &name),
         "initiation" => ("initial states".to_owned(), "an invariant must hold in every initial state"),

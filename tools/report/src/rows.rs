@@ -58,10 +58,8 @@ impl<'r> Rows<'r> {
         // To the author of a TLC model, the size of a failed proof says nothing.
         let is_proved = verdict.status == TheoremStatus::Proved;
         if is_proved || (self.run.model.is_none() && !verdict.needed.is_empty()) {
-            let method = verdict
-                .alternative
-                .map(|idx| format!(", {}", plan.alternatives[idx].name))
-                .unwrap_or_default();
+            let method =
+                verdict.alternative.map_or_default(|idx| format!(", {}", plan.alternatives[idx].name));
             let _ = write!(out, " ({}{method})", counted(verdict.needed.len(), "obligation"));
         }
         let _ = writeln!(out, "{}", self.qualifications(plan, &verdict.status));
@@ -100,9 +98,9 @@ impl<'r> Rows<'r> {
     fn qualifications(&self, plan: &TheoremPlan, status: &TheoremStatus) -> String {
         if *status == TheoremStatus::Proved {
             let scope = self.scopes.as_ref().and_then(|scopes| scopes.of_theorem(plan.fact));
-            scope.map(|scope| format!(", {}", scope.partial_text())).unwrap_or_default()
+            scope.map_or_default(|scope| format!(", {}", scope.partial_text()))
         } else {
-            self.result_in_model(plan, status).map(|result| format!("; {result}")).unwrap_or_default()
+            self.result_in_model(plan, status).map_or_default(|result| format!("; {result}"))
         }
     }
 

@@ -237,12 +237,8 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
     let n_proved = count(|theorem_status| matches!(theorem_status, TheoremStatus::Proved));
     let n_all = counted(theorems.len(), "theorem");
     let proved = format!("{n_proved} of {n_all} proved");
-    let unconfirmed = proof
-        .kernel
-        .as_ref()
-        .filter(|it| it.is_required)
-        .map(|kernel| kernel.unconfirmed())
-        .unwrap_or_default();
+    let unconfirmed =
+        proof.kernel.as_ref().filter(|it| it.is_required).map_or_default(|kernel| kernel.unconfirmed());
     match status {
         ExitStatus::Proved if proof.verdicts.is_partial => {
             let n_partial = count(|theorem_status| matches!(theorem_status, TheoremStatus::Partial));
@@ -470,7 +466,7 @@ fn format_obligation(
             attempt.n_stages
         )
     };
-    let detail = detail.map(|detail| format!(": {detail}")).unwrap_or_default();
+    let detail = detail.map_or_default(|detail| format!(": {detail}"));
     let unneeded = if verdict.needed.contains(&obligation_idx) { "" } else { " (not needed)" };
     format!("{id} {word}{means}{detail}{cost}{unneeded}")
 }

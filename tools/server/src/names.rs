@@ -67,7 +67,7 @@ impl Names {
         let modules = front.library.iter().chain([&front.ast]);
         let text = declaration_text(&front.sources, modules, declared);
         let sort = front.typed.as_ref().and_then(|typed| sort_of(typed, declared));
-        let sort = sort.map(|sort| format!("\n\n{sort}")).unwrap_or_default();
+        let sort = sort.map_or_default(|sort| format!("\n\n{sort}"));
         Some((at, text + &sort))
     }
 

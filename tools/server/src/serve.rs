@@ -381,7 +381,7 @@ impl Server<'_> {
             SET_CURRENT => {
                 let start = arguments.get(1).and_then(|range| range.get("start")).cloned();
                 let start: Position = params(start.context("the command needs a range")?)?;
-                let marks = self.analysis_of.get(&path).map(|known| &*known.marks).unwrap_or_default();
+                let marks = self.analysis_of.get(&path).map_or_default(|known| &*known.marks);
                 let details = marks::at(marks, start).map(|mark| mark.details(document.uri));
                 self.notify("tlaplus/tlaps/currentProofStep", [details])
             }

@@ -307,6 +307,10 @@ fn parse_location(url: &str) -> Result<SharedLocation> {
 /// variables.
 fn connect_bucket(name: &str) -> Result<impl ObjectStore> {
     // An error only means that a provider is already installed.
+    #[expect(
+        deprecated,
+        reason = "`ring` lacks post-quantum key exchange, but builds much faster than `aws-lc`"
+    )]
     let _ = rustls::crypto::ring::default_provider().install_default();
     let is_plain = |name: &str| std::env::var(name).is_ok_and(|endpoint| endpoint.starts_with("http://"));
     let retry = RetryConfig {

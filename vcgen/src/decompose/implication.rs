@@ -183,7 +183,7 @@ pub(crate) fn implication_obligations_with_hints(
                 kind: kind.clone(),
                 hypotheses: all,
                 goal: case.goal,
-                dependencies: unfolding.map(|item| item.sources).unwrap_or_default(),
+                dependencies: unfolding.map_or_default(|item| item.sources),
                 closed,
                 span: leaf.span,
                 action: None,

@@ -75,9 +75,7 @@ impl Decomposition {
     pub fn stated_candidates(&self, about: SpecPosition) -> Vec<Leaf> {
         with_large_stack(|| {
             let specification = specification_at(&self.program, about);
-            specification
-                .map(|it| candidate_invariants::stated_candidates(&self.program, &it))
-                .unwrap_or_default()
+            specification.map_or_default(|it| candidate_invariants::stated_candidates(&self.program, &it))
         })
     }
 

@@ -181,7 +181,7 @@ impl<'p> Lowering<'p> {
         }
         let sort = self.vc_sort(&Sort::Str);
         let mut facts = Vec::new();
-        for bit in 0..usize::BITS - strings.len().leading_zeros() {
+        for bit in 0..strings.len().bit_width() {
             let is_set = self.symbol(format!("bit!{bit}"), vec![sort], VcSort::Bool);
             facts.extend(strings.iter().enumerate().map(|(number, string)| {
                 let fact = Term::App(is_set, vec![string.clone()]);

@@ -118,7 +118,7 @@ impl Rewriter<'_> {
     }
 
     fn taken_from(&self, mark: usize) -> Vec<Move> {
-        self.log.as_ref().map(|log| log.borrow_mut().moves.split_off(mark)).unwrap_or_default()
+        self.log.as_ref().map_or_default(|log| log.borrow_mut().moves.split_off(mark))
     }
 
     /// Turns the moves in `mark..at` into the justification of the move at `at`.

@@ -54,8 +54,7 @@ impl Call {
         let (mut report, mut messages) = (Excerpt::new(MAX_REPORT_BYTES), String::new());
         let mut details = Details::default();
         thread::scope(|scope| {
-            scope
-                .spawn(|| (messages, details) = errors.map(|it| follow(it, on_progress)).unwrap_or_default());
+            scope.spawn(|| (messages, details) = errors.map_or_default(|it| follow(it, on_progress)));
             // A report that is cut short has no verdict, and an exit status that says so.
             for line in out.into_iter().map(BufReader::new).flat_map(bounded_lines) {
                 report.push(&line);

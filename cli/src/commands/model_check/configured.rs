@@ -27,7 +27,7 @@ pub(super) fn check(
     request: SearchRequest<'_>,
 ) -> Result<Result<ModelCheckResult, SetupErrors>> {
     let args = request.args;
-    let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
+    let mut config = loaded.configuration.as_ref().map_or_default(|found| found.config.clone());
     for (name, text) in &args.instance.constant {
         let binding = constant_binding(&mut loaded, name, text)?;
         config.bind(binding);

@@ -130,6 +130,6 @@ fn pretty(itf: &Json) -> serde_json::Result<String> {
 }
 
 fn is_test_name(name: &str) -> bool {
-    let number = name.strip_prefix(TEST_PREFIX).and_then(|rest| rest.strip_suffix(TEST_SUFFIX));
+    let number = name.strip_circumfix(TEST_PREFIX, TEST_SUFFIX);
     number.is_some_and(|number| number.len() >= 3 && number.bytes().all(|byte| byte.is_ascii_digit()))
 }

@@ -14,9 +14,10 @@ use lang::source::SourceMap;
 
 use crate::args::{ModelCheck, version};
 
-/// The builds of two releases, from a Git checkout and without one.
+/// The builds of the releases, from a Git checkout and without one.
 const BUILDS_OF_0_2_0: [&str; 2] = ["0.2.0 0f3b3811a (Z3 4.16.0.0)", "0.2.0 (Z3 4.16.0.0)"];
 const BUILDS_OF_0_3_0: [&str; 2] = ["0.3.0 792cc153b (Z3 4.16.0.0)", "0.3.0 (Z3 4.16.0.0)"];
+const BUILDS_OF_0_4_0: [&str; 2] = ["0.4.0 683418769 (Z3 4.16.0.0)", "0.4.0 (Z3 4.16.0.0)"];
 /// The modules whose operators read files.
 const READING_MODULES: [&str; 3] = ["IOUtils", "Json", "CSV"];
 
@@ -28,9 +29,12 @@ pub(super) fn current(loaded: &LoadedModule, args: &ModelCheck) -> String {
 
 /// The identities of the same search in the earlier releases. Each new release adds the builds of the last one.
 pub(super) fn earlier(loaded: &LoadedModule, args: &ModelCheck) -> Vec<String> {
-    let texts = texts_in_release("0.3.0", loaded);
     let seed = relevant_seed(loaded, args);
-    let mut identities = BUILDS_OF_0_3_0.map(|build| identity(build, &texts, args, seed)).to_vec();
+    let texts = own_texts(loaded);
+    let mut identities = BUILDS_OF_0_4_0.map(|build| identity(build, &texts, args, seed)).to_vec();
+
+    let texts = texts_in_release("0.3.0", loaded);
+    identities.extend(BUILDS_OF_0_3_0.map(|build| identity(build, &texts, args, seed)));
 
     // A checkpoint of 0.2.0 does not record the files that a module has read, so there must be none.
     if !loaded.library.iter().any(|module| READING_MODULES.contains(&&*module.name.text)) {

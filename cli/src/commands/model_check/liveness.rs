@@ -45,7 +45,7 @@ pub(super) fn check(
     }
     let model = match configured::compile(&mut loaded, &config, args, &[])? {
         Ok(model) => model,
-        Err(errors) => return Ok(Err(errors.into_iter().next().map(|it| it.message).unwrap_or_default())),
+        Err(errors) => return Ok(Err(errors.into_iter().next().map_or_default(|it| it.message))),
     };
     let report = checker::check(&model, &request.options);
     if let Outcome::EvaluationError(error, _) = report.outcome {

@@ -47,7 +47,7 @@ fn caveat(ModelCheckResult { report, model, configuration, .. }: &ModelCheckResu
 fn render_header(out: &mut String, summary: &Summary<'_>) {
     let checked = summary.checked;
     let configuration =
-        checked.configuration.as_ref().map(|name| format!(", configuration {name}")).unwrap_or_default();
+        checked.configuration.as_ref().map_or_default(|name| format!(", configuration {name}"));
     let _ = writeln!(out, "{}: module {}{configuration}", summary.file, checked.model.module().name);
     for (name, value) in checked.constants.iter().filter(|(_, value)| value != "an operator") {
         let _ = match value.char_indices().nth(MAX_VALUE_CHARS) {

@@ -48,7 +48,7 @@ pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result
     }
     let session = session(supervisor, args.solving.options(), args.caching.open()?)?;
 
-    let name = |path: &Path| path.strip_prefix(".").unwrap_or(path).display().to_string();
+    let name = |path: &Path| path.trim_prefix(".").display().to_string();
     let waiting = entries.iter().map(|entry| name(&entry.path)).collect();
     let results = Arc::new(Mutex::new(Results { waiting, ..Results::default() }));
     for Entry { path, model } in entries {

@@ -115,7 +115,7 @@ impl Messages<'_> {
 
         let mut n_failed = 0;
         for ((id, span), result) in (1..).zip(obligations).zip(&results.obligations) {
-            let remark = result.remark.as_ref().map(explanation).unwrap_or_default();
+            let remark = result.remark.as_ref().map_or_default(explanation);
             if result.holds {
                 self.obligation_status(
                     id,

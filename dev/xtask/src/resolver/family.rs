@@ -176,7 +176,7 @@ pub(super) fn write_files(folder: &Path, files: &[File]) -> Result<(), Problem> 
 
 /// The index and the value in a line that the step of [`Family::model_files`] prints.
 pub(super) fn parse_printed(line: &str) -> Option<(usize, String)> {
-    let (index, value) = line.strip_prefix("<<\"probe\", ")?.strip_suffix(">>")?.split_once(", ")?;
+    let (index, value) = line.strip_circumfix("<<\"probe\", ", ">>")?.split_once(", ")?;
     Some((index.parse().ok()?, value.to_owned()))
 }
 

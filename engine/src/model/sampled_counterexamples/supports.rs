@@ -42,7 +42,7 @@ impl Supports for SampledSupports<'_> {
         Box::new(move |question| {
             let mut result = None;
             for instance in &mut instances {
-                let known = result.as_ref().map(|it: &Support| it.needed.clone()).unwrap_or_default();
+                let known = result.as_ref().map_or_default(|it: &Support| it.needed.clone());
                 result = instance.support(question, &known, self.stop).or(result);
                 if result.as_ref().is_some_and(|it| it.has_counterexample) {
                     break;

@@ -167,7 +167,7 @@ pub(in crate::search) fn sampled_types(
     target: &Target,
 ) -> Result<Vec<Leaf>> {
     open_session(prover, invariants, target)?;
-    let types = invariants.get(prover, target).map(Session::types).unwrap_or_default();
+    let types = invariants.get(prover, target).map_or_default(Session::types);
     let conjuncts: Vec<Leaf> = types.iter().filter_map(|formula| import(prover, formula)).flatten().collect();
     Ok(conjuncts.into_iter().map(|leaf| with_stated_name(prover, target, leaf)).collect())
 }

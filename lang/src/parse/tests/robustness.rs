@@ -150,8 +150,8 @@ fn ten_megabytes_are_read() {
 fn rubbish_bytes_are_refused() {
     let bytes: Vec<u8> = (0..60_000_u32).map(|at| at.wrapping_mul(2_654_435_761).to_le_bytes()[2]).collect();
     let text = String::from_utf8_lossy(&bytes);
-    assert!(!check(&text).is_empty());
-    assert!(!check(&format!("---- MODULE M ----\n{text}")).is_empty());
+    assert_ne!(check(&text), []);
+    assert_ne!(check(&format!("---- MODULE M ----\n{text}")), []);
 }
 
 #[test]

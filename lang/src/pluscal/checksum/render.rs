@@ -95,7 +95,7 @@ impl Renderer<'_> {
 
     fn render_statement(self, statement: &Statement) -> String {
         let Statement { kind, operands, bodies, .. } = statement;
-        let operand = &operands.first().map(render_expr).unwrap_or_default();
+        let operand = &operands.first().map_or_default(render_expr);
         let body = |idx: usize| self.render_sequence(&bodies[idx]);
         match kind {
             Kind::Assign(_) => {

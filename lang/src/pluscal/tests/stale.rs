@@ -59,7 +59,7 @@ Spec == Init /\ [][Next]_vars
 "#;
 
 fn diagnose(text: &str) -> Vec<String> {
-    marked(text, &Source::find(file(), text).map(|source| stale::warnings(&source)).unwrap_or_default())
+    marked(text, &Source::find(file(), text).map_or_default(|source| stale::warnings(&source)))
 }
 
 /// Asserts where the first `old` replaced with `new` is reported, if at all.
@@ -148,7 +148,7 @@ fn an_algorithm_that_cannot_be_translated_is_reported() {
     let macros = format!("macro M0(e) {{ x := e }} {} process (", doubling.collect::<Vec<_>>().join(" "));
     assert_edit(TICK, "process (", &macros, Some("Tick"));
     for end in 0..TICK.len() {
-        assert!(diagnose(&TICK[..end]).is_empty());
+        assert_eq!(diagnose(&TICK[..end]), [""; 0]);
     }
 }
 

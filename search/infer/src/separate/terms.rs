@@ -98,7 +98,7 @@ impl TermInfo {
 
     /// The number of leading slots that need values before the term can be evaluated.
     pub(crate) fn depth(&self) -> usize {
-        (u8::BITS - self.slots.leading_zeros()) as usize
+        self.slots.bit_width() as usize
     }
 }
 

@@ -178,7 +178,7 @@ impl Scope {
             values: rows.iter().map(|(_, member)| Some(*member)).collect(),
         });
 
-        let differs = twin.map(|it| format!("{} # {name} => ", it.text)).unwrap_or_default();
+        let differs = twin.map_or_default(|it| format!("{} # {name} => ", it.text));
         Self {
             prefix: format!(r"{}\A {name} \in {domain} : {differs}", self.prefix),
             n_bound: self.n_bound + 1,

@@ -4,7 +4,6 @@
 //! votes when it times out, forges the others' votes to commit, offers false blocks, and answers clients wrongly.
 
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 
 use anyhow::Result;
 use paxprove_runtime::{Config, Machine, Node, Receiver, Reply, Service};
@@ -34,12 +33,12 @@ impl Machine for Byzantine {
     type Message = Message;
     type Step = Vec<Message>;
     type Effect = Vec<Message>;
-    type Error = Infallible;
+    type Error = !;
     const RECEIVERS: &'static [Receiver<Self>] = &[];
 
     fn remember(&mut self, _message: &Message) {}
 
-    fn apply(&mut self, _effect: &Vec<Message>) -> Result<(), Infallible> {
+    fn apply(&mut self, _effect: &Vec<Message>) -> Result<(), !> {
         Ok(())
     }
 

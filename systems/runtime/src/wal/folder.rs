@@ -1,13 +1,11 @@
 //! The directory of a log: its lock, and the durable creation of its files.
 
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
-use rustix::fs::{FlockOperation, flock};
-use rustix::io::Errno;
 
 pub(super) const WAL_FILE: &str = "wal";
 
@@ -26,8 +24,8 @@ impl Folder {
     pub(super) fn lock(path: &Path) -> Result<Self> {
         fs::create_dir_all(path)?;
         let lock = File::options().write(true).create(true).truncate(false).open(path.join(LOCK_FILE))?;
-        match flock(&lock, FlockOperation::NonBlockingLockExclusive) {
-            Err(Errno::WOULDBLOCK) => bail!("another node is using this directory"),
+        match lock.try_lock() {
+            Err(TryLockError::WouldBlock) => bail!("another node is using this directory"),
             result => result.context("cannot lock the directory")?,
         }
         Ok(Self { path: path.to_owned(), lock })

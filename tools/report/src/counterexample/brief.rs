@@ -109,8 +109,7 @@ fn evaluation(module: &Module, names: &Names<'_>, fact: usize, end: &Counterexam
 fn tested_variables(module: &Module, fact: usize, step: &Counterexample) -> BTreeSet<VariableId> {
     let evaluator = Evaluator::new(module, &step.instance, Bounds::Strict);
     let after = Moment { now: step.after.as_ref(), next: None };
-    let invariants =
-        invariance_claim(module, &module.facts[fact]).map(|it| it.invariants).unwrap_or_default();
+    let invariants = invariance_claim(module, &module.facts[fact]).map_or_default(|it| it.invariants);
     let mut parts = invariants.iter().flat_map(|it| conjuncts(module, "", it));
     let Some(part) = parts.find(|it| evaluator.formula(&it.formula, after) == Ok(false)) else {
         return module.variables.ids().collect();

@@ -207,7 +207,7 @@ impl ExplanationWriter {
         self.heading("RESULT");
         self.line(2, how);
         if let Some([n_calls, _]) = stage {
-            let tier = tier.map(|tier| format!(", with hypotheses up to tier {tier}")).unwrap_or_default();
+            let tier = tier.map_or_default(|tier| format!(", with hypotheses up to tier {tier}"));
             let time = std::time::Duration::try_from_secs_f64(*time_s).unwrap_or_default();
             self.line(2, &format!("solver call {n_calls}{tier}"));
             self.line(2, &format!("cost: {}, {}", format_resource_units(*rlimit), format_seconds(time)));

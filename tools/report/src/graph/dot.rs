@@ -17,7 +17,7 @@ pub fn graph(title: &str, graph: &Graph) -> String {
             NodeKind::Theorem => "",
             NodeKind::Conjunct => ", style=rounded",
         };
-        let status = node.standing.map(|word| format!("\n{word}")).unwrap_or_default();
+        let status = node.standing.map_or_default(|word| format!("\n{word}"));
         let label = quoted(&format!("{}{status}", node.name));
         let _ = writeln!(out, "  n{position} [label={label}{style}];");
     }

@@ -34,7 +34,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             complete: proof.is_some_and(|proof| proof.verdicts.is_complete()),
             verified: engine::driver::is_verified(run),
             exit_code: exit_status(run, request).code(),
-            remarks: proof.map(run_level_problems).unwrap_or_default(),
+            remarks: proof.map_or_default(run_level_problems),
         },
         diagnostics: run
             .front
@@ -43,9 +43,9 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             .chain(found)
             .map(|diagnostic| message(sources, diagnostic))
             .collect(),
-        theorems: proof.map(|proof| theorems(run, proof)).unwrap_or_default(),
-        obligations: proof.map(|proof| obligations(run, proof)).unwrap_or_default(),
-        vacuity: proof.map(|proof| vacuity(run, proof)).unwrap_or_default(),
+        theorems: proof.map_or_default(|proof| theorems(run, proof)),
+        obligations: proof.map_or_default(|proof| obligations(run, proof)),
+        vacuity: proof.map_or_default(|proof| vacuity(run, proof)),
         rest: ModuleRest {
             model: run.model.as_ref().map(Into::into),
             checks: crate::json::checks::collect(run),

@@ -125,7 +125,7 @@ pub fn finding_views(run: &Run, request: &Request) -> Vec<FindingView> {
             values: values.iter().map(|value| (value.clone(), number > 0)).collect(),
         }));
         story.counterexample = finding.counterexample.map(|description| Counterexample {
-            drawings: finding.obligation.map(|idx| drawings(run, idx, request)).unwrap_or_default(),
+            drawings: finding.obligation.map_or_default(|idx| drawings(run, idx, request)),
             ..counterexample(description)
         });
         stories.push(story);

@@ -170,7 +170,7 @@ pub fn prepare_target(
     if exit(&run) == ExitStatus::Undecided {
         // The mutants get the proof that a search finds for the spec, but no search of their own.
         let searched = prove(&inputs.stored, &options.solving)?;
-        inputs.stored = searched.proof.map(|proof| proof.stored).unwrap_or_default();
+        inputs.stored = searched.proof.map_or_default(|proof| proof.stored);
         run = prove(&inputs.stored, &solving)?;
     }
 
@@ -253,7 +253,7 @@ pub fn run_mutants(
 fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<'_>) -> Option<MutantResult> {
     let front = analyze_mutant(inputs, mutant, Until::Obligations);
     let Some(decomposition) = &front.decomposition else {
-        let because = front.diagnostics.first().map(|it| it.message.clone()).unwrap_or_default();
+        let because = front.diagnostics.first().map_or_default(|it| it.message.clone());
         return Some(MutantResult { fate: Fate::NoSpec, because });
     };
     let watch = FailureWatch::new(decomposition, options.is_exhaustive);

@@ -80,7 +80,7 @@ pub(super) fn describe(
         let formula = condition.conjunct(program);
         let mut read = BTreeSet::new();
         expr::reads(program, &formula, Time::Now, &mut read);
-        let variable = read.first().map(name).unwrap_or_default();
+        let variable = read.first().map_or_default(name);
         all.insert(TypePremise { variable, text: print::formula(program, &formula) });
     }
     all.into_iter().collect()

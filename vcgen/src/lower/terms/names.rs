@@ -242,8 +242,7 @@ impl Lowering<'_> {
         let exists = property(self, &element, Polarity::Refuted);
         let mut exists = Self::quant(false, vars, exists);
         // The solver would not think of trying a literal that occurs nowhere else.
-        let listed =
-            binder.domain.as_ref().map(|set| listed_candidates(self.program, set)).unwrap_or_default();
+        let listed = binder.domain.as_ref().map_or_default(|set| listed_candidates(self.program, set));
         if (1..=MAX_CANDIDATES).contains(&listed.len()) {
             let is_witness = |item: &Expr| {
                 let item = self.term(item);

@@ -295,7 +295,7 @@ impl<'w> Reader<'w> {
 
         let (option, extension) = if graph.is_some() { ("--dot", ".dot") } else { ("--dump", ".dump") };
         let file = self.value("-dump")?;
-        self.set(option, &format!("{}{extension}", file.strip_suffix(extension).unwrap_or(file)));
+        self.set(option, &format!("{}{extension}", file.trim_suffix(extension)));
         Ok(())
     }
 

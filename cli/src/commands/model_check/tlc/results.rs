@@ -227,8 +227,7 @@ impl Writer<'_> {
     fn state(&self, before: Option<&Step>, step: &Step) -> String {
         let hidden = before
             .filter(|_| self.invocation.shows_changes_only)
-            .map(|it| shown_fields(self.checked, it))
-            .unwrap_or_default();
+            .map_or_default(|it| shown_fields(self.checked, it));
         let all = shown_fields(self.checked, step);
         conjunction(all.iter().copied().filter(|it| !hidden.contains(it)), all.len())
     }

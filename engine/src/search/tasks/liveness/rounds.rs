@@ -200,7 +200,7 @@ fn overridden_finite_set(prover: &Prover<'_>, case: &Case) -> Option<String> {
 fn review(prover: &mut Prover<'_>, id: DerivationId, case: &Case, remedies: Remedies) -> Result<Review> {
     tracing::debug!(
         "liveness proposal: {}",
-        case.derivation.as_ref().map(|it| it.lines.join("\n")).unwrap_or_default()
+        case.derivation.as_ref().map_or_default(|it| it.lines.join("\n"))
     );
     loop {
         let open = first_failures(prover, case)?;

@@ -33,7 +33,7 @@ impl ResultTable {
 
 /// The serialized condition, or `None` if serialization fails.
 fn key(vc: &Vc) -> Option<Vec<u8>> {
-    postcard::to_stdvec(vc).ok()
+    postcard::to_vec(vc).ok()
 }
 
 /// Whether a result is deterministic, and so would be the same in another run.
