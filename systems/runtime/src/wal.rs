@@ -54,7 +54,7 @@ impl Header {
     /// A note on the first line of this schema that the other lacks, if there is one.
     fn first_difference(&self, other: &Self, name: &str) -> String {
         let line = self.schema.iter().find(|line| !other.schema.contains(line));
-        line.map(|line| format!("\nonly {name} has `{line}`")).unwrap_or_default()
+        line.map_or_default(|line| format!("\nonly {name} has `{line}`"))
     }
 }
 

@@ -41,7 +41,7 @@ impl Keys {
     }
 
     pub fn sign(&self, bytes: &[u8]) -> Vec<u8> {
-        self.own.sign(bytes).to_vec()
+        self.own.sign(bytes).to_bytes().to_vec()
     }
 
     /// Whether the node with this name has signed the bytes.

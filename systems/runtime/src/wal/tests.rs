@@ -182,7 +182,7 @@ fn a_log_goes_on_after_unfinished_records_and_each_is_kept() {
     assert_eq!(folder.open().unwrap().records, [[1], [2]]);
     assert_eq!(folder.read("wal.unfinished-1").last(), Some(&1));
     assert_eq!(folder.read("wal.unfinished-2").last(), Some(&2));
-    assert!(folder.open().unwrap().warnings.is_empty());
+    assert_eq!(folder.open().unwrap().warnings, [""; 0]);
 }
 
 #[test]
