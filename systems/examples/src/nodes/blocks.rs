@@ -49,8 +49,5 @@ pub fn size(block: &Block) -> usize {
 
 fn hash(height: i64, parent: &Digest, method: &Method) -> Digest {
     let head = format!("{height} {} {}", parent.0.len(), parent.0);
-    let bytes = Sha256::new().chain_update(head).chain_update(&*method.0).finalize();
-    let (high, low) = bytes.split_at(16);
-    let number = |half: &[u8]| u128::from_be_bytes(*half.as_array().expect("a digest has 32 bytes"));
-    Digest(format!("{:032x}{:032x}", number(high), number(low)).into())
+    Digest(hex::encode(Sha256::new().chain_update(head).chain_update(&*method.0).finalize()).into())
 }
