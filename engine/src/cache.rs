@@ -78,7 +78,7 @@ pub enum SharedMode {
 const REPORT: &str = "paxprove-report-1";
 
 /// The default time after which an unused entry is evicted.
-pub const MAX_AGE: Duration = Duration::from_hours(720);
+pub const MAX_AGE: Duration = Duration::from_hours(30 * 24);
 /// The default size limit of the cache, in bytes.
 pub const MAX_BYTES: u64 = 512 << 20;
 /// The default percentage of cache hits that are solved again for verification.

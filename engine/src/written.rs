@@ -325,8 +325,7 @@ fn add_contradiction(module: &mut Module) -> Option<LeafId> {
 /// Runs the kernel's search with the cached results of its queries.
 fn search(front: &Front, request: &Request<'_>, budget: Budget, solving: &Solving<'_>) -> Result<Outcome> {
     let cache = solving.cache.filter(|_| !solving.steps.is_uncached);
-    let entry =
-        format!("steps {} {} {}", crate::identity::z3_version(), solving.limits.seed, front.identity(false));
+    let entry = format!("steps {} {}", solving.limits.seed, front.identity(false));
     let n_workers = if cache.is_some_and(Cache::is_enforced) { 0 } else { solving.n_workers.max(1) };
 
     let workers = (0..n_workers).map(|it| solving.backends.backend(it, solving.stop));

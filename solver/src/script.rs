@@ -7,7 +7,7 @@ use z3::{SatResult, Solver, ast::Bool};
 
 use crate::backend::{Answer, Check, Limits, SolverError, UnknownReason};
 use crate::z3::context::{Settings, in_fresh_context};
-use crate::z3::{check_version, rlimit_count};
+use crate::z3::rlimit_count;
 
 /// Declarations and assertions in SMT-LIB, with the settings for checking them.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -28,9 +28,8 @@ pub struct Script {
 
 impl Script {
     /// Checks the assertions in this process, in a fresh context. Any result but unsat is unknown.
-    pub fn check(&self, limits: Limits) -> Result<Check, SolverError> {
+    pub(crate) fn check(&self, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
-        check_version()?;
         let Self { rlimit, mbqi, is_guided, depth, .. } = *self;
         let settings = Settings { rlimit: rlimit.max(1), mbqi, thresholds: depth, is_guided };
         let solve = || if is_guided { crate::guided::solve(self) } else { self.solve() };

@@ -42,7 +42,8 @@ pub fn check_version() -> Result<(), SolverError> {
 fn is_accepted(version: &str, may_be_later: bool) -> bool {
     let numbers =
         |text: &str| text.split(['.', ' ']).take(3).map_while(|it| it.parse().ok()).collect::<Vec<u32>>();
-    let (found, pinned) = (numbers(version), numbers(PINNED_VERSION));
+    let found = numbers(version);
+    let pinned = numbers(PINNED_VERSION);
     found == pinned || (may_be_later && found > pinned)
 }
 

@@ -209,6 +209,6 @@ mod tests {
     #[test]
     fn a_diamond_is_not_a_cycle() {
         let graph = graph(&[(fact(3), fact(1)), (fact(3), fact(2)), (fact(1), fact(0)), (fact(2), fact(0))]);
-        assert_eq!(graph.cycles().len(), 0);
+        assert_eq!(graph.cycles().first(), None);
     }
 }

@@ -198,10 +198,11 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// The same hypotheses with breadth-first quantifier instantiation, which avoids matching loops.
+    /// The same hypotheses with breadth-first quantifier instantiation, which avoids matching loops. Z3 gives a
+    /// term the least generation at which it is derived, so even one eager Skolem term can start a long chain.
     #[must_use]
     pub fn breadth_first(&self, rlimit: u32) -> Self {
-        Self { rlimit, depth: Some(1), ..*self }
+        Self { rlimit, depth: Some(0), ..*self }
     }
 
     /// Whether the stage asserts a hypothesis.

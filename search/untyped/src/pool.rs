@@ -27,6 +27,8 @@ const SLOWDOWN: u64 = 4;
 /// Worker processes, with the results of the queries that they have answered.
 pub struct Pool {
     workers: Vec<Mutex<Box<dyn Backend + Send>>>,
+    /// Part of the key of each result, so that those of another solver, as in a saved run, are not found.
+    build: String,
     limits: Limits,
     stop: Stop,
     budget: u64,
@@ -57,6 +59,7 @@ impl Pool {
     ) -> Self {
         Self {
             workers: workers.into_iter().map(Mutex::new).collect(),
+            build: solver_build(),
             limits,
             stop: stop.clone(),
             budget: u64::MAX,
@@ -217,11 +220,9 @@ impl Solver for Pool {
     }
 
     fn solve(&self, queries: &[Query]) -> Vec<Answer> {
-        // The results of another solver, as in a saved run, must not be found.
-        let build = solver_build();
         let key = |Query { script, rlimit, mbqi, is_guided, depth, .. }: &Query| {
             let method = if *is_guided { "guided".to_owned() } else { format!("{mbqi} {depth:?}") };
-            blake3::hash(format!("{build} {rlimit} {method} {script}").as_bytes()).to_hex().to_string()
+            blake3::hash(format!("{} {rlimit} {method} {script}", self.build).as_bytes()).to_hex().to_string()
         };
         let keys: Vec<String> = queries.iter().map(key).collect();
         let mut new: Vec<(&String, &Query)> = Vec::new();

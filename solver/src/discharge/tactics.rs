@@ -28,8 +28,6 @@ const MODERATE_BUDGET: u32 = 1_500_000;
 /// quantifier instantiation.
 const FOCUSED_BUDGET: u32 = 500_000;
 const BREADTH_FIRST_BUDGET: u32 = 1_000_000;
-/// The budget of the probe with lazy instantiation, in the last round.
-const LAZY_BUDGET: u32 = 1_000_000;
 /// The budget for the attempt with the hinted hypotheses.
 const HINT_BUDGET: u32 = 100_000;
 
@@ -171,13 +169,9 @@ impl InProgress {
         if self.tried.is_empty() {
             self.start(job, &stages, solver);
         }
-        let probe = match round {
-            Round::Cheap => None,
-            Round::Moderate => focused_probe(&stages),
-            Round::Full => lazy_probe(&stages),
-        };
-        if let Some(tactic) = probe
+        if round == Round::Moderate
             && self.tried.iter().any(|(_, end)| *end == End::Exhausted)
+            && let Some(tactic) = focused_probe(&stages)
         {
             self.run(job, tactic, solver);
         }
@@ -318,12 +312,6 @@ fn focused_probe(stages: &[Stage]) -> Option<Tactic> {
 fn breadth_first_probe(stages: &[Stage]) -> Option<Tactic> {
     let widest = widest_stage(stages.iter())?;
     Some(Tactic::probe(widest.breadth_first(widest.rlimit.min(BREADTH_FIRST_BUDGET)), Premises::All))
-}
-
-/// A probe against the breadth of eager instantiation. The largest budgets only continue a search that it has swamped.
-fn lazy_probe(stages: &[Stage]) -> Option<Tactic> {
-    let widest = widest_stage(stages.iter()).filter(|it| it.rlimit > MODERATE_BUDGET)?;
-    Some(Tactic::probe(Stage { rlimit: LAZY_BUDGET, depth: Some(0), ..widest.clone() }, Premises::All))
 }
 
 /// Model-based instantiation with the first stage's hypotheses, so that earlier lemmas cannot hinder a proof

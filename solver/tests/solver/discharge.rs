@@ -320,10 +320,9 @@ fn record_queries(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usiz
 fn cheap_stages_of_all_come_before_costly_ones() {
     let (asked, n_proved) = record_queries(3, &[1, 3]);
     let budgets: Vec<u32> = asked.iter().map(|(_, rlimit)| *rlimit).collect();
-    // Each job has a cheap stage and a probe; then come two moderate probes, and last a lazy probe and the costly stage.
+    // Each job has a cheap stage and a probe; then come two moderate probes, and last the costly stages.
     let first_round = [CHEAP, solver::discharge::CHEAP_BUDGET].repeat(4);
-    let last_round = [1_000_000, COSTLY].repeat(4);
-    assert_eq!(budgets, [first_round, [500_000, 1_000_000].repeat(4), last_round].concat());
+    assert_eq!(budgets, [first_round, [500_000, 1_000_000].repeat(4), vec![COSTLY; 4]].concat());
     assert_eq!(n_proved, 2);
 }
 

@@ -2,8 +2,9 @@
 
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
-use solver::backend::{Answer, Check, SolverError};
+use solver::backend::{Answer, Backend, Check, SolverError};
 use solver::script::Script;
+use solver::z3::Z3;
 
 use crate::build::limits;
 
@@ -16,7 +17,7 @@ fn check(assertions: &str) -> Result<Check, SolverError> {
     let text = format!("{DECLARATIONS}{assertions}");
     let script =
         Script { text, rlimit: BUDGET, mbqi: false, is_guided: true, depth: [0, 0], n_assumptions: 3 };
-    script.check(limits())
+    Z3::new()?.check_script(&script, limits())
 }
 
 fn is_unsat(assertions: &str) -> bool {

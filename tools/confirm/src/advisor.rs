@@ -110,16 +110,18 @@ impl Tactic {
 /// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
 /// A deep attempt keeps a low eager depth: Z3 makes lazy instances cheapest first, and only when it is otherwise done.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 30] = [
+/// A simplified query of a large step takes up to twice its budget to read, so it follows the plain ones.
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 31] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
-    (Selection::Core, Tactic::Simplified, [12, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
     (Selection::Core, Tactic::Plain, [6, 40], 600),
     (Selection::Slice, Tactic::Plain, [6, 40], 600),
+    (Selection::Core, Tactic::Simplified, [12, 24], 150),
     (Selection::Slice, Tactic::Opaque, [6, 40], 600),
     (Selection::Core, Tactic::Guards, [12, 12], 200),
     (Selection::Core, Tactic::Members, [6, 40], 200),
+    (Selection::Typed, Tactic::Plain, [6, 40], 150),
     (Selection::Core, Tactic::Guided, [0, 0], 800),
     (Selection::Core, Tactic::Integers, [22, 22], 300),
     (Selection::Core, Tactic::Members, [12, 12], 400),

@@ -338,6 +338,6 @@ impl Prover<'_> {
     }
 
     fn cache_entry(&self) -> String {
-        format!("untyped {} {}", crate::identity::z3_version(), self.front.identity(self.settings.is_strict))
+        format!("untyped {}", self.front.identity(self.settings.is_strict))
     }
 }
