@@ -63,7 +63,8 @@ enum Selection {
     Near,
     /// The hypotheses about the state before the step that mention only variables of the goal and its premises.
     Slice,
-    /// Like `Slice`, without the facts about constants that no core cites. One of them may have a matching loop.
+    /// Like `Slice`, with all that a core cites, and without the other facts about constants. One of them may have a
+    /// matching loop.
     Lean,
     /// All hypotheses about the state before the step.
     Before,
@@ -301,6 +302,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
             _ if selection < Selection::Slice && sums.contains(name) => false,
             Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",
             Role::Constant if selection == Selection::Lean => is_cited || is_recursion,
+            _ if selection == Selection::Lean && is_cited => true,
             _ if is_sliced && !symbols(&hypothesis.formula).iter().all(is_in_slice) => false,
             _ if is_cited || name == "tail" || selection == Selection::All => true,
             Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
