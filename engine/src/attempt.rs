@@ -25,7 +25,7 @@ use vcgen::obligation::{
     Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
 };
 use vcgen::program::Program;
-use vcgen::vc::Vc;
+use vcgen::vc::{Stage, Vc};
 
 use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
@@ -550,7 +550,10 @@ pub fn verification_condition(program: &Program, obligation: &Obligation, rlimit
 fn solver_job(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Job {
     let mut vc = verification_condition(program, obligation, solving.rlimit);
     if let Some(widest) = vc.widest_stage().filter(|_| solving.is_breadth_first) {
-        vc.stages = vec![widest.breadth_first(widest.rlimit)];
+        // Iterative deepening: some proofs need an eager witness, such as a member of two majorities.
+        let shallow = widest.breadth_first(widest.rlimit);
+        let deeper = Stage { depth: Some(1), ..shallow };
+        vc.stages = vec![shallow, deeper];
     }
     // Unlike the check of the assumptions, that of a branch has hypotheses of its own.
     let is_branch_check = obligation.kind == ObligationKind::Vacuity
