@@ -15,6 +15,7 @@ mod kernel;
 mod laws;
 mod liveness;
 mod mutants;
+mod odd_values;
 mod picture;
 mod quorums;
 mod random_specs;

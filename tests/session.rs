@@ -27,10 +27,9 @@ const _: fn(&Session) = Session::warm_up;
 const _: fn(&Session) -> Option<&Cache> = Session::cache;
 
 #[test]
-#[expect(deprecated, reason = "programs for release 0.1.0 make this call")]
-fn a_session_with_a_learner_still_works() {
+fn a_session_analyses_a_module_in_memory() {
     let worker = WorkerCommand { program: "unused".into(), args: Vec::new() };
-    let session = Session::new(Options::default(), worker, Some(Cache::off())).with_learner(infer::learn);
+    let session = Session::new(Options::default(), worker, Some(Cache::off()));
     assert!(session.cache().is_some());
 
     let module = Text::new("in memory", "---- MODULE M ----\nLEMMA Trivial == TRUE\n====");

@@ -21,7 +21,7 @@ use crate::ir::{Binder, Graph, NodeId, Op, Primitive};
 use crate::lower::Lowering;
 use crate::machine::{Budget, Code, Eval, Machine, Routine};
 use crate::memo::Memo;
-use crate::model::{Behavior, Named, symbols};
+use crate::model::{Behavior, Task, symbols};
 use crate::options::{Limit, Settings};
 use crate::report::EvaluationError;
 use crate::stack::with_large_stack;
@@ -107,6 +107,10 @@ pub struct Program {
     pub assumptions: Vec<(String, usize)>,
     /// The invariants, with their names.
     pub invariants: Vec<(String, usize)>,
+    /// The properties of initial states, with their names.
+    pub initial_properties: Vec<(String, usize)>,
+    /// The properties of steps, with their names.
+    pub action_properties: Vec<(String, usize)>,
     /// The name of each register.
     pub register_names: Vec<Arc<str>>,
     /// The number of variables.
@@ -125,21 +129,16 @@ pub struct Program {
 }
 
 impl Program {
-    /// Compiles a specification of a module, with assumptions and invariants.
-    pub fn new(
-        module: &Module,
-        behavior: &Behavior,
-        assumptions: &[Named],
-        invariants: &[Named],
-        settings: &Settings,
-    ) -> Self {
+    /// Compiles a specification of a module, with the assumptions and the safety properties of a task.
+    pub fn new(module: &Module, behavior: &Behavior, task: &Task, settings: &Settings) -> Self {
         let heap = Heap::with_trees(Arc::new(symbols(module, settings)));
         let mut lowering = Lowering::new(module, settings, heap);
         let (init, next) = (lowering.root(&behavior.init), lowering.next_state_action(&behavior.next, true));
         let shapes = Shapes::infer(&lowering.graph, &lowering.heap);
         let memberships: Vec<Option<NodeId>> =
             (0..lowering.graph.nodes.len()).map(|id| lowering.witness_test(NodeId::from_index(id))).collect();
-        let [assumptions, invariants] = [assumptions, invariants].map(|formulas| {
+        let lists = [&task.assumptions, &task.invariants, &task.initial_properties, &task.action_properties];
+        let [assumptions, invariants, initial_properties, action_properties] = lists.map(|formulas| {
             formulas.iter().map(|named| (named.name.clone(), lowering.root(&named.formula).index())).collect()
         });
         let Lowering { graph, heap, actions, .. } = lowering;
@@ -194,6 +193,8 @@ impl Program {
             next: next.index(),
             assumptions,
             invariants,
+            initial_properties,
+            action_properties,
             register_names: graph.register_names.clone(),
             n_variables: graph.n_variables,
             has_variants: crate::itf_types::has_variants(module),

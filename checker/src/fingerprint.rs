@@ -63,6 +63,21 @@ impl Fingerprinter {
         Self { sums: Some(sums), ..Self::default() }
     }
 
+    /// One for [`Self::of_orbit`].
+    pub(crate) fn without_view(n_variables: usize, symmetry: Arc<Symmetry>) -> Self {
+        let hasher = symmetry.members.is_some().then(|| PathHasher::new(Some(symmetry.clone()), Vec::new()));
+        let sums = hasher.map(|it| Sums::new(&Vec::from_iter(0..n_variables), n_variables, it));
+        Self { symmetry: Some(symmetry), sums, ..Self::default() }
+    }
+
+    /// The fingerprint that all states of an orbit have, and no others.
+    pub(crate) fn of_orbit(&mut self, heap: &mut Heap, state: &[Id]) -> u64 {
+        self.additive(heap, state).unwrap_or_else(|| match &self.symmetry {
+            Some(symmetry) => heap.orbit_fingerprint(state, symmetry, &mut self.scratch),
+            None => heap.state_fingerprint(state),
+        })
+    }
+
     pub(crate) fn depths(&self) -> Option<Vec<usize>> {
         self.sums.as_ref().map(|it| it.hasher.depths.clone())
     }

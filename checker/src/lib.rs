@@ -63,10 +63,10 @@ pub use options::{
 };
 pub use reference::interpret;
 pub use report::{
-    Confirmation, Coverage, Effort, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation,
-    ViolationKind,
+    ASYMMETRY, Confirmation, Coverage, Effort, ErrorKind, EvaluationError, Outcome, Report, Starved,
+    Violation, ViolationKind,
 };
-pub use search::{check, symbols_of_first_format};
+pub use search::{check, symbols_of_checkpoint};
 pub use stepper::{Handle, Order, Stepper, Successor};
 pub use trace::{Cycle, Label, Start, Step, Trace};
 pub use value::Value;

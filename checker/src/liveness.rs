@@ -48,6 +48,8 @@ pub(crate) struct Liveness {
     /// The `WF` conjuncts of the specification.
     pub(crate) weak_fairness: Vec<WeakFairness>,
     pub(crate) properties: Vec<Property>,
+    /// A behavior is fair exactly if it satisfies one of these. Absent if every behavior is, or if they are too many.
+    pub(crate) fair_cases: Option<Vec<Case>>,
 }
 
 /// A subformula without temporal operators, with values for the variables that are bound around it.
@@ -205,6 +207,21 @@ impl Liveness {
             }
         }
         Ok(None)
+    }
+
+    /// Whether no behavior of a complete graph is fair, so that every liveness property holds.
+    pub(crate) fn has_no_fair_behavior(
+        &self,
+        graph: &StateGraph,
+        allowance: Allowance<'_>,
+    ) -> Result<bool, Limit> {
+        let Some(cases) = &self.fair_cases else { return Ok(false) };
+        for case in cases {
+            if cycles::find_accepted_path(graph, case, allowance, &AtomicUsize::new(0))?.is_some() {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     /// Drops the stuttering steps, which no formula of TLA+ can observe, and starts the loop as early as the

@@ -312,7 +312,8 @@ impl<'m> Lowering<'m> {
         for bound in bounds {
             let name = &self.module.locals[bound.local].text;
             let domain = if let Some(domain) = &bound.domain {
-                self.expr(domain, env)
+                let set = self.expr(domain, env);
+                bound.arity.map_or(set, |arity| self.tuples(binder, set, arity, span))
             } else {
                 self.fail(
                     ErrorKind::Infinite,
@@ -338,6 +339,27 @@ impl<'m> Lowering<'m> {
             }
         }
         node
+    }
+
+    /// The domain of a pattern such as `<<a, b>>`. As in TLC, a filter and a `CHOOSE` skip the tuples of another
+    /// length, and any other member that does not match is an error.
+    fn tuples(&mut self, binder: Binder, set: NodeId, arity: usize, span: Span) -> NodeId {
+        let keys = self.heap.set_of((1..=arity).map(Id::count));
+        if self.graph[set].op == Op::Primitive(Primitive::Product(keys)) {
+            return set;
+        }
+        self.bind(Binder::Filter, set, span, |this, item| {
+            let keys = this.constant(keys, span);
+            let matches = this.primitive(Primitive::HasDomain, [item, keys], span);
+            let message = format!("a member of this set is not a tuple of {arity} components");
+            let mut otherwise = this.fail(ErrorKind::Undefined, &message, span);
+            let [yes, no] = [Id::TRUE, Id::FALSE].map(|truth| this.constant(truth, span));
+            if matches!(binder, Binder::Filter | Binder::Choose) {
+                let is_tuple = this.primitive(Primitive::IsSequence, [item], span);
+                otherwise = this.add(Op::If, [is_tuple, no, otherwise], span);
+            }
+            this.add(Op::If, [matches, yes, otherwise], span)
+        })
     }
 
     /// A record or a set of records, with its operands in the order of the domain.

@@ -53,7 +53,7 @@ impl Failure {
     pub(crate) fn into_error(self, default: Span) -> Result<EvaluationError, Limit> {
         match self {
             Self::Error { kind, message, span } => {
-                Ok(EvaluationError::new(kind, message, span.unwrap_or(default)))
+                Ok(EvaluationError::new(kind, lang::print::on_one_line(&message), span.unwrap_or(default)))
             }
             Self::Limit(limit) => Err(limit),
         }

@@ -100,6 +100,8 @@ pub struct Task {
     pub alias: Option<Expr>,
     /// How deadlock is treated.
     pub deadlock: Deadlock,
+    /// The theorems that [`Self::add_theorems`] has left out.
+    pub skipped_theorems: Vec<(String, Span)>,
 }
 
 impl Task {

@@ -22,6 +22,8 @@ pub struct Settings {
     pub seed: u64,
     /// The value of `IOEnv`.
     pub environment: Vec<(String, String)>,
+    /// Why `IOEnv` has no value, if it has none.
+    pub environment_refusal: Option<String>,
     /// The fields of `TLCGet("config")` that differ from those of a default breadth-first search.
     pub configuration: Vec<(&'static str, Value)>,
     /// The texts of the modules, without which `TLCGet("spec")` is an error.
@@ -104,6 +106,7 @@ pub trait Storage: Sync {
 
 /// The options of a search.
 #[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct Options<'a> {
     /// When to give up.
     pub limits: Limits,
@@ -138,6 +141,8 @@ pub struct Options<'a> {
     pub observer: Option<&'a (dyn Fn(Arrival<'_>) + Sync)>,
     /// Whether a breadth-first search goes on after a violation of an invariant or an action property.
     pub continues: bool,
+    /// Whether a search that finds no violation then tests its symmetry on sampled states.
+    pub tests_symmetry: bool,
     /// Without it, a search stops at [`Limits::memory`].
     pub storage: Option<&'a dyn Storage>,
     /// When a breadth-first search or a random walk uses learned diagrams. The result does not depend on it.
@@ -230,6 +235,7 @@ impl Default for Options<'_> {
             print: &|_| {},
             observer: None,
             continues: false,
+            tests_symmetry: false,
             storage: None,
             learning: Learning::Never,
         }

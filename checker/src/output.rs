@@ -59,10 +59,7 @@ impl fmt::Display for OutputValue {
         match self {
             Self::Bool(truth) => out.write_str(if *truth { "TRUE" } else { "FALSE" }),
             Self::Int(number) => write!(out, "{number}"),
-            Self::Str(text) => {
-                let escaped = text.replace('\\', "\\\\").replace('"', "\\\"");
-                write!(out, "\"{}\"", escaped.replace('\n', "\\n").replace('\t', "\\t"))
-            }
+            Self::Str(text) => out.write_str(&lang::print::quoted(text)),
             Self::Model(text, _) | Self::Symbolic(text) => out.write_str(text),
             Self::Set(items) => write!(out, "{{{}}}", joined(items, ", ", Self::to_string)),
             Self::Sequence(items) | Self::Tuple(items) => {

@@ -8,11 +8,19 @@ use lang::source::Span;
 
 use crate::model::{Model, Named};
 use crate::options::{Limit, Progress};
+use crate::reference::confirm;
+use crate::stack::with_large_stack;
 use crate::trace::{Cycle, Trace};
 use crate::value::Value;
 
+const DEADLOCK_HELP: &str = "if the system may stop here, write `CHECK_DEADLOCK FALSE` in its configuration";
+
+/// The code of [`Report::asymmetry`].
+pub const ASYMMETRY: Code = Code("asymmetric");
+
 /// The result of a search.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the findings are independent")]
 pub struct Report {
     /// How the search ended.
     pub outcome: Outcome,
@@ -34,6 +42,10 @@ pub struct Report {
     pub is_liveness_checked: bool,
     /// Whether a constraint kept states or steps from the liveness check.
     pub may_hide_loops: bool,
+    /// Whether the liveness properties hold only because no behavior of the model is fair.
+    pub has_no_fair_behavior: bool,
+    /// With [`crate::Options::tests_symmetry`], how the model tells apart states that its symmetry identifies.
+    pub asymmetry: Option<Diagnostic>,
     /// Whether a guided search has found the trace, so that there may be a shorter one.
     pub is_trace_guided: bool,
     /// The order of the symmetry group.
@@ -278,7 +290,10 @@ impl Violation {
             ViolationKind::Impossible => (Code("violated"), "never true"),
         };
         let label = format!("{label}{}", for_values(&self.bindings));
-        let error = self.explain_fairness(Diagnostic::error(code, self.headline(), self.span, label));
+        let mut error = self.explain_fairness(Diagnostic::error(code, self.headline(), self.span, label));
+        if self.kind == ViolationKind::Deadlock {
+            error = error.help(DEADLOCK_HELP);
+        }
         match self.confirmation {
             Confirmation::Confirmed => error,
             Confirmation::Partial(_) if self.trace.steps.is_empty() => error,
@@ -320,6 +335,18 @@ impl Report {
     pub fn collision_probability(&self) -> f64 {
         let Progress { n_states, n_generated, .. } = self.progress;
         (n_states as f64 * n_generated.saturating_sub(n_states as u64) as f64 / 2_f64.powi(64)).min(1.0)
+    }
+
+    /// Makes [`Self::deadlock`] the outcome, unless something else has failed.
+    pub fn reject_deadlock(&mut self, model: &Model) {
+        if let Some(behavior) = model.task.behavior.as_ref().filter(|_| self.trace().is_none())
+            && let Some(trace) = self.deadlock.take()
+        {
+            let confirmation = with_large_stack(|| confirm(model, &trace, None).0);
+            let violation =
+                Violation::new(ViolationKind::Deadlock, "deadlock".to_owned(), behavior.next.span, trace);
+            self.outcome = Outcome::Violation(Violation { confirmation, ..violation });
+        }
     }
 
     /// The trace of a violation or an evaluation error.
@@ -368,12 +395,9 @@ impl Report {
                 behavior.next.span,
                 label,
             );
-            found.push(
-                warning.warning().help(
-                    "`CHECK_DEADLOCK TRUE` in the configuration makes this an error, `FALSE` allows it",
-                ),
-            );
+            found.push(warning.warning().help(DEADLOCK_HELP));
         }
+        found.extend(self.asymmetry.clone());
         let task = &model.task;
         let mut names = BTreeSet::new();
         for Named { name, formula } in task.liveness.iter().filter(|part| names.insert(&part.name)) {
@@ -388,7 +412,11 @@ impl Report {
         }
         let mut constraints = task.constraints.iter().chain(&task.action_constraints);
         if let Some(first) = constraints.next().filter(|_| self.is_liveness_checked && self.may_hide_loops) {
-            let message = "a constraint may hide a behavior that violates a liveness property";
+            let message = if self.has_no_fair_behavior {
+                "a constraint leaves no fair behavior, so no liveness property can be violated"
+            } else {
+                "a constraint may hide a behavior that violates a liveness property"
+            };
             let label = "behaviors that leave this were not checked";
             let warning = Diagnostic::error(Code("liveness-constrained"), message, first.formula.span, label);
             let warning = constraints.fold(warning, |warning, it| warning.because(it.formula.span, label));

@@ -41,6 +41,7 @@ mod rounds;
 mod runs;
 mod seen;
 mod shortening;
+mod symmetry_test;
 mod table;
 mod time_account;
 mod walk_batches;
@@ -55,7 +56,7 @@ use std::time::Instant;
 
 use lang::source::Span;
 
-pub use self::checkpoint::symbols_of_first_format;
+pub use self::checkpoint::symbols_of_checkpoint;
 use self::disk::Disk;
 use self::learning::Controller;
 use self::ledger::Ledger;

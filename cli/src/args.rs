@@ -173,6 +173,13 @@ pub struct Global {
     /// Stop the whole run after S seconds, and report the results so far
     #[arg(long, value_name = "S", global = true, hide_short_help = true)]
     pub time_limit: Option<u32>,
+    /// Let modules read this environment variable with `IOEnv`; `*` means all
+    #[arg(long, value_name = "NAME", value_delimiter = ',', global = true, hide_short_help = true)]
+    #[arg(help_heading = "Access")]
+    pub allow_env: Vec<String>,
+    /// Let modules read the files under this folder, besides those under their own
+    #[arg(long, value_name = "FOLDER", global = true, hide_short_help = true, help_heading = "Access")]
+    pub allow_read: Vec<PathBuf>,
 }
 
 /// The values of `--progress`.
@@ -284,6 +291,8 @@ pub struct SolverOptions {
 pub enum Allowance {
     /// An action that is never enabled
     DeadAction,
+    /// A deadlock of the configured model
+    Deadlock,
 }
 
 impl Input {
@@ -300,7 +309,17 @@ impl SolverOptions {
         let Self { only: _, limits, seed, search, strict, no_infer, allow, dump_smt } = self.clone();
         let (is_strict, may_infer) = (strict, !no_infer);
         let allows_dead_actions = allow.contains(&Allowance::DeadAction);
-        Options { seed, search, dump_smt, is_strict, may_infer, allows_dead_actions, ..limits.options() }
+        let allows_deadlock = allow.contains(&Allowance::Deadlock);
+        Options {
+            seed,
+            search,
+            dump_smt,
+            is_strict,
+            may_infer,
+            allows_dead_actions,
+            allows_deadlock,
+            ..limits.options()
+        }
     }
 }
 
@@ -386,14 +405,14 @@ pub struct Lsp {
 #[command(
     after_help = "`merge` reads the modules again, so run it on the same sources as the shards. It solves \
                   only the queries that no shard could anticipate.\n\
-                  Exit codes: as for `prove`; 3 if a shard is missing with `--require-complete`; 2 if the \
+                  Exit codes: as for `prove`; 3 if a shard is missing; 2 if the \
                   saved runs are incompatible."
 )]
 pub struct Merge {
     /// Files written by `prove --save`
     #[arg(required = true, value_name = "RUN")]
     pub runs: Vec<PathBuf>,
-    /// Fail if a shard is missing, and list its obligations
+    /// Fail if a shard is missing, as by default
     #[arg(long)]
     pub require_complete: bool,
     /// Number of solver processes; default: all cores

@@ -23,7 +23,7 @@ pub fn write_bundle(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str)
     let folder = parent.join(format!("paxprove-bug-{module}-{:08x}", hasher.finish() & 0xffff_ffff));
     for (name, text) in &files {
         let path = folder.join(name);
-        files::write(&path, text)?;
+        files::write_source(&path, text)?;
     }
     Ok(folder)
 }

@@ -38,11 +38,13 @@ mod stored_report;
 
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use ::report::text::Style;
 use anyhow::Result;
 use engine::exit::ExitStatus;
 use engine::load;
+use engine::omissions;
 use engine::wording::listed;
 use lang::ast::Module;
 use lang::diag::{Code, Diagnostic};
@@ -55,6 +57,8 @@ use tracing_subscriber::prelude::*;
 use crate::args::{Cli, Color, Command, Global};
 use crate::progress::signal;
 use crate::supervisor::Supervisor;
+
+static HAS_LOST_OUTPUT: AtomicBool = AtomicBool::new(false);
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,6 +76,10 @@ pub fn run(cli: Cli) -> ExitStatus {
     let _ = signal::status_request_flag();
     if let Some(Command::SolveWorker) = cli.command {
         return worker::run();
+    }
+    // An editor or an agent opens modules that the user has never looked at.
+    if !matches!(cli.command, Some(Command::Lsp(_) | Command::Mcp)) {
+        engine::grants::grant(&cli.global.allow_env, &cli.global.allow_read);
     }
     if cli.global.verbose > 1 {
         log_to_stderr();
@@ -160,7 +168,12 @@ fn note_ignored_modules(file: &Path, sources: &SourceMap, root: &Module) -> io::
 
 /// Prints the warnings that a Java override, an edited algorithm or a nested theorem is ignored, for output without diagnostics.
 fn warn_of_ignored_code(diagnostics: &[Diagnostic]) -> io::Result<()> {
-    let codes = [load::JAVA_OVERRIDE, Code("stale-translation"), Code("inner-theorem")];
+    let codes = [
+        load::JAVA_OVERRIDE,
+        omissions::STALE_TRANSLATION,
+        omissions::INNER_THEOREM,
+        Code("checksum-mismatch"),
+    ];
     for warning in diagnostics.iter().filter(|it| codes.contains(&it.code)) {
         writeln!(io::stderr(), "warning[{}]: {}", warning.code.0, sanitize_for_terminal(&warning.message))?;
     }
@@ -192,6 +205,11 @@ pub(crate) fn write_stdout(text: &str) -> Result<()> {
     let mut out = io::stdout().lock();
     match out.write_all(sanitize_for_terminal(text).as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
-        result => Ok(result?),
+        result => Ok(result.inspect_err(|_| HAS_LOST_OUTPUT.store(true, Ordering::SeqCst))?),
     }
+}
+
+/// Whether [`write_stdout`] has failed.
+pub(crate) fn has_lost_output() -> bool {
+    HAS_LOST_OUTPUT.load(Ordering::SeqCst)
 }

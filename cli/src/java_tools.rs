@@ -15,7 +15,7 @@ use anyhow::{Context as _, Result};
 
 use self::jvm_options::JvmOptions;
 use crate::commands::model_check::tlc;
-use crate::commands::{tlapm, write_stdout};
+use crate::commands::{has_lost_output, tlapm, write_stdout};
 
 /// The exit code of each tool for an error that has no other.
 const FAILURE: u8 = 255;
@@ -40,10 +40,12 @@ pub fn run_if_asked() -> Option<u8> {
         _ => return None,
     };
 
-    Some(run(name, arguments).unwrap_or_else(|error| {
+    engine::grants::grant_everything();
+    let exit_code = run(name, arguments).unwrap_or_else(|error| {
         print(&format!("Error: {error:#}"));
         FAILURE
-    }))
+    });
+    Some(if exit_code == 0 && has_lost_output() { FAILURE } else { exit_code })
 }
 
 fn run(name: &str, arguments: &[OsString]) -> Result<u8> {
@@ -60,7 +62,7 @@ pub(crate) fn asks_for_help(words: &[String]) -> bool {
     words.is_empty() || words.iter().any(|it| ["-h", "-help", "--help"].contains(&it.as_str()))
 }
 
-/// Writes a line. If standard output is gone, the exit code still gives the result.
+/// Writes a line. A failure shows in the exit code.
 fn print(line: &str) {
     let _ = write_stdout(&format!("{line}\n"));
 }

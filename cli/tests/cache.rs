@@ -290,18 +290,16 @@ fn merged_shards_equal_an_unsharded_run() {
         ]);
         assert!(run.code == 0 && run.out.contains("PARTIAL"), "{run:?}");
     }
-    let all = ["merge", "run1", "run2", "run3", "run4", "--require-complete", "-v"];
+    let all = ["merge", "run1", "run2", "run3", "run4", "-v"];
     let merged = fixture.run(&all);
     assert_eq!((merged.code, mask_times(&merged.out)), (0, mask_times(&whole.out)));
     assert_eq!(merged.counts().1, 0, "`merge` should solve nothing");
     let merged: Vec<&str> = all.into_iter().chain(["--format", "json"]).collect();
     assert_eq!(json_without_measurements(&fixture.run(&merged).out), json_without_measurements(&json.out));
 
-    let part = fixture.run(&["merge", "run1", "run3"]);
-    assert!(part.code == 0 && part.out.contains("PARTIAL"), "{part:?}");
-    let missing = fixture.run(&["merge", "run1", "run3", "run4", "--require-complete"]);
+    let missing = fixture.run(&["merge", "run1", "run3", "run4"]);
     assert_eq!(missing.code, 3, "{missing:?}");
-    assert!(missing.err.contains("missing shards (of 4): 2"), "{missing:?}");
+    assert!(missing.out.contains("\nNOT PROVED: shards are missing (of 4): 2;"), "{missing:?}");
 
     assert_eq!(fixture.run(&["merge", "run1", "run1"]).code, 2);
     assert_eq!(fixture.run(&["merge", "Example.pax"]).code, 2);

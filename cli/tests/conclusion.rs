@@ -36,7 +36,7 @@ fn each_caveat_has_a_line_and_the_last_line_counts_them() {
     for (config, caveats, end) in cases {
         let folder = collector("caveats", &format!("{config} INVARIANT Typed"));
         for args in [&["M.tla", "--no-kernel"][..], &["M.tla", "--no-kernel", "-q"]] {
-            let (code, text) = run_in(&folder, args);
+            let (code, text) = run_in(&folder, &[args, &["--allow", "deadlock"]].concat());
             let lines: Vec<&str> = text.lines().collect();
             let (last, before) = lines.split_last().unwrap();
 

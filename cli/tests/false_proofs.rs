@@ -8,7 +8,7 @@ use std::path::Path;
 use crate::program::{empty_folder, run};
 
 /// The usual lines of a configuration.
-pub(crate) const CHECK_INV: &str = "INIT Init\nNEXT Next\nINVARIANT Inv\n";
+pub(crate) const CHECK_INV: &str = "INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n";
 
 /// Writes a module into a folder, and returns its path.
 fn write_module(folder: &Path, name: &str, body: &str) -> String {
@@ -40,7 +40,8 @@ struct Case {
 
 /// Proves a module, with one line for each finding.
 fn prove(file: &str, options: &[&str]) -> (i32, String) {
-    run(&[&[file, "--search", "0", "--no-kernel", "--format", "short"][..], options].concat())
+    run(&[&[file, "--search", "0", "--no-kernel", "--format", "short", "--allow", "deadlock"][..], options]
+        .concat())
 }
 
 impl Case {

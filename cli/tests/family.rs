@@ -11,8 +11,9 @@ use crate::program::{folder, run};
 fn write_model(name: &str, body: &str, config: &str) -> String {
     let stem = folder(&format!("family-{name}")).join("M").display().to_string();
     let module = format!("---- MODULE M ----\nEXTENDS Integers, FiniteSets, TLC\n{body}\n====\n");
+    let deadlock = if config.contains("CHECK_DEADLOCK") { "" } else { "CHECK_DEADLOCK FALSE" };
     fs::write(format!("{stem}.tla"), module).expect("a module");
-    fs::write(format!("{stem}.cfg"), format!("INIT Init\nNEXT Next\nINVARIANT Inv\n{config}\n"))
+    fs::write(format!("{stem}.cfg"), format!("INIT Init\nNEXT Next\nINVARIANT Inv\n{deadlock}\n{config}\n"))
         .expect("a configuration");
     stem
 }
@@ -237,7 +238,7 @@ fn a_saved_run_carries_its_configuration() {
     let (other, saved) = (format!("{stem}Off.cfg"), format!("{stem}.run"));
     fs::write(&other, "INIT Init NEXT Next INVARIANT Inv CONSTANT On = FALSE").expect("a configuration");
     assert_eq!(run(&[&format!("{stem}.cfg")]).0, 1);
-    assert_eq!(run(&[&stem, "--config", &other, "--save", &saved]).0, 0);
+    assert_eq!(run(&[&stem, "--config", &other, "--save", &saved, "--allow", "deadlock"]).0, 0);
     let (code, text) = run(&["merge", &saved, "--format", "json"]);
     assert!(code == 0 && text.contains("On = FALSE"), "{text}");
 }

@@ -110,7 +110,7 @@ fn an_overridden_definition_is_reported() {
     .unwrap();
     std::fs::write(folder.join("Counter.cfg"), "SPECIFICATION Spec\nINVARIANT Inv\nCONSTANT Next <- Short\n")
         .unwrap();
-    let (code, text) = run(&[file.to_str().unwrap()]);
+    let (code, text) = run(&[file.to_str().unwrap(), "--allow", "deadlock"]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("with `Next <- Short`"), "{text}");
 }

@@ -24,7 +24,10 @@ fn table(name: &str, files: &[(&str, &str)]) -> (i32, Vec<String>) {
         let cells: Vec<&str> = line.split("  ").map(str::trim).filter(|it| !it.is_empty()).collect();
         format!("{}: {}", cells[0], cells[1])
     };
-    (code, lines[1..lines.len() - 1].iter().map(columns).collect())
+    (
+        code,
+        lines[1..lines.len() - 1].iter().filter(|line| !line.starts_with("skipped: ")).map(columns).collect(),
+    )
 }
 
 #[test]

@@ -201,7 +201,7 @@ fn other_reports_match_their_schemas() {
         ("mutate", COUNTER, &["mutate", "--search", "0", "--only", "Next.*", "--out", &log], 0),
         ("mutate", COUNTER, &["mutate", "--list"], 0),
         ("stability", SOUND, &["stability", "--seeds", "1"], 0),
-        ("simulate", COUNTER, &["simulate"], 0),
+        ("simulate", COUNTER, &["simulate", "--deadlock", "allow"], 0),
         ("simulate", COUNTER, &["simulate", "--depth", "1"], 0),
         ("simulate", &violated, &["simulate"], 1),
         ("simulate", WEAK, &["simulate", "--max-states", "9"], 3),

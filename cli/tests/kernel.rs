@@ -41,18 +41,17 @@ fn a_saved_certificate_is_checked_against_the_source() {
     let saved = &folder.join("proof.json").display().to_string();
     assert_outcome(&[file, "--certificate", saved], 0, "1 assumption added; confirmed by the kernel");
     let confirm = ["confirm", file, "--certificate", saved];
-    assert_outcome(
-        &confirm,
-        0,
-        "kernel: assuming `ASSUME N \\in Int`\nkernel: confirmed 1 of 1 theorem\nCONFIRMED",
-    );
+    assert_outcome(&confirm, 3, "the certificate assumes `N \\in Int`");
+    let stated = COUNTER.replace("VARIABLE", "ASSUME N \\in Int\nVARIABLE");
+    write_module(&folder, &stated);
+    assert_outcome(&confirm, 0, "kernel: confirmed 1 of 1 theorem\nCONFIRMED");
     assert_outcome(&[&confirm[..], &["--format", "json"]].concat(), 0, "\"confirmed\": true");
     assert_outcome(&[&confirm[..], &["--strict"]].concat(), 2, "`--strict` forbids");
 
     let text = fs::read_to_string(saved).unwrap();
     fs::write(saved, format!("\u{feff}{}", text.replace('\n', "\r\n"))).unwrap();
     assert_outcome(&confirm, 0, "CONFIRMED");
-    write_module(&folder, &COUNTER.replace("x =< N", "x < N"));
+    write_module(&folder, &stated.replace("x =< N", "x < N"));
     assert_outcome(&confirm, 3, "confirmed 0 of 1 theorem; not confirmed: Bounded");
     fs::write(saved, &text[..text.len() / 2]).unwrap();
     assert_outcome(&confirm, 2, "is not a certificate");

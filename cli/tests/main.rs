@@ -13,6 +13,7 @@ mod conclusion;
 mod conform;
 mod conjuncts;
 mod default_kernel;
+mod defaults;
 mod emit;
 mod evaluation;
 mod extract;

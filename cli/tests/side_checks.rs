@@ -414,7 +414,8 @@ fn a_baseline_notices_a_narrower_scope_and_a_lost_proof() {
 
     assert_ends(&folder, &write, 0, "WRITTEN");
     edit("1..3", "Nat");
-    assert_ends(&folder, &check, 0, "AS RECORDED");
+    let text = assert_ends(&folder, &check, 6, "REGRESSED");
+    assert!(text.contains("error: the assumptions") && text.contains("note: scope of"), "{text}");
 
     edit("{n}", "{n + 1}");
     assert_ends(&folder, &check, 1, "NOT PROVED");

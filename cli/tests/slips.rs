@@ -56,10 +56,11 @@ fn a_caveat_names_a_warning_that_deny_makes_fail() {
         ("initial-claim", SHOP.to_owned(), CONFIG.replace("INVARIANT", "PROPERTY"), "initial"),
     ];
     for (warning, module, config, word) in cases {
-        let (code, text) = prove(warning, &module, &config, &["--deny", "stale-translation"]);
+        let (code, text) =
+            prove(warning, &module, &config, &["--allow", "deadlock", "--deny", "stale-translation"]);
         assert!(code == 0 && has_caveat(&text, word), "{text}");
 
-        let (code, text) = prove(warning, &module, &config, &["--deny", warning]);
+        let (code, text) = prove(warning, &module, &config, &["--allow", "deadlock", "--deny", warning]);
         assert!(code == 3 && last_line(&text).starts_with("DENIED"), "{text}");
     }
     assert_eq!(prove("unknown", SHOP, CONFIG, &["--deny", "dedlock"]).0, 2);

@@ -321,6 +321,6 @@ THEOREM Derived == 0 > 0 BY Wrong";
     let (code, text) = run_in(&folder, &["M.tla", "--only", "Right"]);
     assert!(code == 0 && text.contains("Right: proved") && text.contains("PARTIAL"), "{text}");
 
-    let (_, text) = run_in(&folder, &["M.tla", "--only", "Derived"]);
-    assert!(text.contains("Derived: partial") && !text.contains("Wrong: proved"), "{text}");
+    let (code, text) = run_in(&folder, &["M.tla", "--only", "Derived"]);
+    assert!(code == 1 && text.contains("Derived: blocked") && text.contains("Wrong: refuted"), "{text}");
 }

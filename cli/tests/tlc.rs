@@ -135,7 +135,7 @@ fn a_module_writes_files_only_with_the_option() {
     let (code, text) = run_in(&folder, &["model-check", "Clock"]);
     assert!(code == 3 && text.contains("--allow-writes") && !folder.join("hours.json").exists(), "{text}");
 
-    assert_eq!(run_in(&folder, &["model-check", "Clock", "--allow-writes"]).0, 0);
+    assert_eq!(run_in(&folder, &["model-check", "Clock", "--allow-writes", "--deadlock", "allow"]).0, 0);
     assert_eq!(fs::read_to_string(folder.join("hours.json")).unwrap().trim(), "[3]");
 }
 

@@ -219,8 +219,8 @@ THEOREM Avoids == Spec => [](s # "20")
         let folder = project("to-string", &[("M.tla", &module)]);
         let run = |args: &[&str]| run_in(&folder, args);
 
-        assert_eq!(run(&["model-check", "M", "--constant", "N=20"]).0, 0);
-        assert_eq!(run(&["model-check", "M", "--constant", "N=21"]).0, 1);
+        assert_eq!(run(&["model-check", "M", "--constant", "N=20", "--deadlock", "allow"]).0, 0);
+        assert_eq!(run(&["model-check", "M", "--constant", "N=21", "--deadlock", "allow"]).0, 1);
 
         let (code, text) = run(&["prove", "M", "--no-infer"]);
         assert!(

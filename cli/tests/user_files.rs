@@ -26,8 +26,8 @@ const FIXED: &str = "Hole == 99";
 const FROM_FILE: &str = "EXTENDS Json\nHole == JsonDeserialize(\"hole.json\")[1]";
 const FROM_ENVIRONMENT: &str = "EXTENDS IOUtils\nHole == atoi(IOEnv.HOLE)";
 
-const START: &str = "model-check Walk --state-dir kept --checkpoint 600 --max-states 20";
-const RESUME: &str = "model-check Walk --state-dir kept --resume";
+const START: &str = "model-check Walk --state-dir kept --checkpoint 600 --max-states 20 --allow-env HOLE";
+const RESUME: &str = "model-check Walk --state-dir kept --resume --allow-env HOLE";
 
 fn walk(name: &str, ground: &str) -> PathBuf {
     let ground = format!("---- MODULE Ground ----\n{ground}\n====\n");
@@ -135,7 +135,10 @@ fn cached_results_depend_on_the_files_and_variables_that_are_read() {
         let prove = |hole: &str, line: &str| {
             fs::write(folder.join("hole.json"), format!("[{hole}]")).unwrap();
             let mut prove = command_in(&folder, line);
-            prove.env_remove("PAXPROVE_CACHE").args(["--cache-dir", "cache"]).env("HOLE", hole);
+            prove
+                .env_remove("PAXPROVE_CACHE")
+                .args(["--cache-dir", "cache", "--allow-env", "HOLE"])
+                .env("HOLE", hole);
             prove
         };
 

@@ -33,7 +33,7 @@ shard)
     ;;
 merge)
     folder=$1
-    paxprove merge "$folder"/shard-*.run --require-complete
+    paxprove merge "$folder"/shard-*.run
     ;;
 *)
     echo "$usage" >&2

@@ -219,7 +219,11 @@ impl Judgment {
         };
         let of_verdicts =
             self.run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
-        self.judged.iter().map(status).fold(of_verdicts, ExitStatus::and)
+        // The theorems of an inner module are not among those that are judged.
+        let is_stale =
+            self.run.front.diagnostics.iter().any(|it| it.code == crate::omissions::STALE_TRANSLATION);
+        let of_source = if is_stale { ExitStatus::Undecided } else { ExitStatus::Proved };
+        self.judged.iter().map(status).fold(of_verdicts.and(of_source), ExitStatus::and)
     }
 }
 

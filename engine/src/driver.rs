@@ -45,9 +45,10 @@ use crate::exit::ExitStatus;
 use crate::imported::ImportedModules;
 use crate::impossible_strings::impossible_strings;
 use crate::load::{self, LoadedModule};
-use crate::model::assumptions::{self, Exclusion, Strength};
+use crate::model::assumptions::{self, Exclusion};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
+use crate::omissions;
 use crate::options::ProofRequest;
 use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
@@ -231,6 +232,26 @@ impl Run {
         let warning = Diagnostic::error(Code("stopped"), message, self.front.ast.name.span, "not proved");
         self.front.add_diagnostics([warning.warning()]);
     }
+
+    /// What the run has [left out](omissions), if anything. A selection leaves out other theorems on purpose.
+    pub fn omission(&self) -> Option<String> {
+        let is_partial = self.proof.as_ref().is_some_and(|proof| proof.verdicts.is_partial);
+        let all = self.front.diagnostics.iter();
+        omissions::describe(all.filter(|it| !is_partial || it.code != omissions::INNER_THEOREM))
+    }
+
+    /// Makes a deadlock of the configured model an error, if the configuration does not mention deadlock. The
+    /// proof has gone on after it, since a deadlock violates no theorem.
+    pub fn reject_deadlock(&mut self) {
+        let all = self.model.iter_mut().flat_map(|outcome| &mut outcome.diagnostics);
+        all.filter(|it| it.code == Code("deadlock")).for_each(|it| it.severity = Severity::Error);
+    }
+
+    /// The deadlock that [`Self::reject_deadlock`] has made an error.
+    pub fn deadlock(&self) -> Option<&Diagnostic> {
+        let outcome = self.model.as_ref().filter(|outcome| outcome.check.has_passed())?;
+        outcome.diagnostics.iter().find(|it| it.code == Code("deadlock") && it.severity == Severity::Error)
+    }
 }
 
 /// The results for a module's obligations.
@@ -306,7 +327,10 @@ pub fn exit_of_proof(run: &Run) -> ExitStatus {
             ExitStatus::Undecided
         })
     });
-    of_proof.and(of_errors).and(run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status))
+    let of_omissions = run.omission().map_or(ExitStatus::Proved, |_| ExitStatus::Undecided);
+    let of_deadlock = run.deadlock().map_or(ExitStatus::Proved, |_| ExitStatus::Refuted);
+    let of_model = run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status);
+    [of_errors, of_omissions, of_deadlock, of_model].into_iter().fold(of_proof, ExitStatus::and)
 }
 
 /// The obligations that the theorems of a module need, all together, in the order of the tree.
@@ -414,15 +438,6 @@ pub fn read_selected(
     Ok(fronts)
 }
 
-/// Adds the assumptions up to `strength` that are true of the configured model, to this module and to those
-/// that are made from it with [`Front::model`]. Returns whether any is new.
-#[deprecated(since = "0.3.0", note = "every search adds the assumptions that it needs; remove the call")]
-pub fn assume_configured(front: &mut Front, strength: Strength) -> bool {
-    let (Some(typed), Some(model)) = (&mut front.typed, &mut front.model) else { return false };
-    model.strength = strength;
-    assumptions::add_model_assumptions(typed, model, strength)
-}
-
 /// Takes a module that was parsed as far as `until`.
 pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Until) -> Front {
     let LoadedModule { sources, root, library, mut diagnostics, lost, configuration: _, mut model } = loaded;
@@ -489,6 +504,22 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
 /// a verification condition could not be written to a file.
 pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     prove_with(front, selection, solving, &|run| witnesses::check(run, solving.stop))
+}
+
+/// [`prove`], which also selects whatever a selected theorem rests on. Which theorems those are shows only in a proof.
+pub fn prove_with_premises(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+    if selection.is_everything() || selection.is_sharded() {
+        return prove(front, selection, solving);
+    }
+    let mut selection = selection.clone();
+    loop {
+        let run = prove(front.without_obligations(), &selection, solving)?;
+        let runs = [&run].into_iter().chain(run.wider().iter().map(|it| &it.run));
+        let premises = runs.flat_map(|it| &it.proof).flat_map(|proof| &proof.verdicts.unselected_premises);
+        if !selection.add_names(premises) {
+            return Ok(run);
+        }
+    }
 }
 
 /// [`prove`] for callers that do not ask for the scope. No larger size is checked, so no scope is "all sizes".
@@ -684,6 +715,8 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
     }
     (solving.on_event)(Event::Phase(Phase::Judge));
     implicit_assumptions::retain_used_assumptions(&mut decomposition, &verdicts, &front);
+    let restated = model::constant_goals::restated(&mut decomposition, &proved, front.model.is_some());
+    verdicts.record(&decomposition.tree, restated);
     verdicts.internal.extend(skipped_theorems(&decomposition));
     verdicts.internal.extend(solving.cache.map_or_default(Cache::take_disagreements));
     let of_imports =

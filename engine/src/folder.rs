@@ -35,6 +35,15 @@ pub struct Entry {
     pub model: Result<Model>,
 }
 
+/// A module, a configuration or a folder with some, which gets no run.
+#[derive(Clone, Debug)]
+pub struct Skipped {
+    /// Its path.
+    pub path: PathBuf,
+    /// Why.
+    pub reason: &'static str,
+}
+
 /// A module with its configuration.
 #[derive(Clone, Debug, Default)]
 pub struct Model {
@@ -49,15 +58,22 @@ pub struct Model {
 }
 
 /// The models under a folder, by path: each `.cfg`, and each other module with theorems, a configuration inside
-/// or a syntax error.
-pub fn entries(folder: &Path, include: &[PathBuf]) -> Result<Vec<Entry>> {
+/// or a syntax error. The rest is added to `skipped`, with the reason.
+pub fn entries(folder: &Path, include: &[PathBuf], skipped: &mut Vec<Skipped>) -> Result<Vec<Entry>> {
     let is_hidden = |entry: &DirEntry| entry.file_name().as_encoded_bytes().starts_with(b".");
-    let walk = WalkDir::new(folder).sort_by_file_name().into_iter();
-    let found =
-        walk.filter_entry(|it| it.depth() == 0 || !is_hidden(it)).map(|it| it.map(DirEntry::into_path));
+    let walk = WalkDir::new(folder).sort_by_file_name().into_iter().filter_entry(|entry| {
+        let reason = if is_hidden(entry) { "hidden" } else { "a link to a folder" };
+        let is_skipped =
+            entry.depth() > 0 && (is_hidden(entry) || (entry.path_is_symlink() && entry.path().is_dir()));
+        if is_skipped && has_model_files(entry.path()) {
+            skipped.push(Skipped { path: entry.path().to_owned(), reason });
+        }
+        !is_skipped
+    });
+    let found = walk.map(|it| it.map(DirEntry::into_path));
     let mut files: Vec<PathBuf> =
         found.collect::<Result<_, _>>().with_context(|| format!("cannot read `{}`", folder.display()))?;
-    files.retain(|path| path.is_file());
+    files.retain(|path| path.is_file() && is_model_file(path));
 
     let modules: Vec<&PathBuf> = files.iter().filter(|path| is_module(path)).collect();
     let configurations = files.iter().filter(|path| has_extension(path, "cfg"));
@@ -67,9 +83,7 @@ pub fn entries(folder: &Path, include: &[PathBuf]) -> Result<Vec<Entry>> {
         })
         .collect();
 
-    // The Toolbox copies each module into the folder of each model.
-    for module in modules.into_iter().filter(|path| !path.ancestors().any(|it| has_extension(it, "toolbox")))
-    {
+    for module in modules.into_iter().filter(|path| !is_toolbox_copy(path)) {
         let users: Vec<&Model> =
             entries.iter().flat_map(|it| &it.model).filter(|it| it.module == *module).collect();
         if let Some(model) = on_its_own(module, &users, include).transpose() {
@@ -77,7 +91,36 @@ pub fn entries(folder: &Path, include: &[PathBuf]) -> Result<Vec<Entry>> {
         }
     }
     entries.sort_by(|a, b| a.path.cmp(&b.path));
+
+    let is_entry = |path: &PathBuf| {
+        entries
+            .iter()
+            .any(|it| it.path == *path || it.model.as_ref().is_ok_and(|model| model.module == *path))
+    };
+    skipped.extend(files.into_iter().filter(|path| !is_entry(path)).map(|path| {
+        let reason = if !is_module(&path) {
+            "no configuration of TLC"
+        } else if is_toolbox_copy(&path) {
+            "a copy by the Toolbox"
+        } else {
+            "no theorem and no configuration"
+        };
+        Skipped { path, reason }
+    }));
     Ok(entries)
+}
+
+fn is_model_file(path: &Path) -> bool {
+    is_module(path) || has_extension(path, "cfg")
+}
+
+fn has_model_files(path: &Path) -> bool {
+    WalkDir::new(path).into_iter().flatten().any(|entry| is_model_file(entry.path()))
+}
+
+/// The Toolbox copies each module into the folder of each model.
+fn is_toolbox_copy(module: &Path) -> bool {
+    module.ancestors().any(|it| has_extension(it, "toolbox"))
 }
 
 /// The model for what the `users` of a module, its configurations, leave unchecked, if anything.

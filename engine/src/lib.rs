@@ -23,6 +23,7 @@ mod impossible_strings;
 pub mod kernel_source;
 pub mod load;
 pub mod model;
+pub mod omissions;
 pub mod options;
 pub mod recheck;
 pub mod resources;
@@ -42,4 +43,6 @@ pub mod wording;
 pub mod written;
 
 pub use budget::stop;
-pub use project::{files, model_check, module_environment, module_files, state_folder, stdlib, texts};
+pub use project::{
+    files, grants, model_check, module_environment, module_files, state_folder, stdlib, texts,
+};

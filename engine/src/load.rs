@@ -207,7 +207,7 @@ impl<'t> ParsedFile<'t> {
     fn open_with(file: &Path, lookup: ModuleLookup<'t>) -> Self {
         // Standard input has no file name to compare with the module's name.
         let stem = file.file_stem().and_then(|stem| stem.to_str()).filter(|stem| *stem != "-");
-        match Text::from_file(file) {
+        match Text::from_module_file(file) {
             Ok(text) => Self::read(text, lookup, stem),
             Err(error) => {
                 let mut sources = SourceMap::default();

@@ -14,7 +14,7 @@ pub mod assumptions;
 mod backend;
 mod cached_check;
 mod coincidences;
-mod constant_goals;
+pub(crate) mod constant_goals;
 pub(crate) mod continued_check;
 mod each_invariant;
 mod exhaustion;

@@ -27,6 +27,7 @@ pub(crate) const DEFAULT_SEARCH: u32 = 10;
 
 /// The solver and search settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct Options {
     /// The number of parallel solver processes; by default, the number of cores.
     pub jobs: Option<u16>,
@@ -48,6 +49,8 @@ pub struct Options {
     pub may_infer: bool,
     /// Whether an action that is never enabled is a warning instead of an error.
     pub allows_dead_actions: bool,
+    /// Whether a deadlock of the configured model is only a warning.
+    pub allows_deadlock: bool,
 }
 
 impl Default for Options {
@@ -63,6 +66,7 @@ impl Default for Options {
             is_strict: false,
             may_infer: true,
             allows_dead_actions: false,
+            allows_deadlock: false,
         }
     }
 }

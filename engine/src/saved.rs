@@ -61,6 +61,7 @@ impl SavedProof {
 /// The inputs and options of a run, with the versions of the program and the solver.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct RunParameters {
     /// The version of the program.
     pub tool: String,
@@ -97,6 +98,9 @@ pub struct RunParameters {
     /// `--allow dead-action`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_dead_action: bool,
+    /// `--allow deadlock`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_deadlock: bool,
 }
 
 impl RunParameters {
@@ -112,6 +116,7 @@ impl RunParameters {
             is_strict,
             may_infer,
             allows_dead_actions,
+            allows_deadlock,
             dump_smt: _,
         } = options;
         let file =
@@ -135,6 +140,7 @@ impl RunParameters {
             strict: *is_strict,
             no_infer: !may_infer,
             allow_dead_action: *allows_dead_actions,
+            allow_deadlock: *allows_deadlock,
         }
     }
 
@@ -157,6 +163,7 @@ impl RunParameters {
             is_strict: self.strict,
             may_infer: !self.no_infer,
             allows_dead_actions: self.allow_dead_action,
+            allows_deadlock: self.allow_deadlock,
         };
         let Self { include, only, invariants, config, .. } = self.clone();
         (ProofRequest { files, include, only, invariants, config }, options)
@@ -331,6 +338,7 @@ mod tests {
             strict: false,
             no_infer: false,
             allow_dead_action: false,
+            allow_deadlock: false,
         };
         let key = Key::of(&Vc::default(), 0);
         let answers = answers.into_iter().map(|answer| Entry::for_test(key, answer)).collect();

@@ -25,6 +25,7 @@ use self::sizes::{Sizing, containers_of_sizes, is_constant};
 use crate::assumptions::consistency::{collect_conjuncts, collect_premises, constants_of};
 use crate::driver::Run;
 use crate::driver::families::WiderProof;
+use crate::load::is_standard_file;
 use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
@@ -79,6 +80,9 @@ pub struct Scope {
     /// Whether the theorems are about no specification, and so need no size to be general.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_lemma: bool,
+    /// Whether it is the scope of a module whose specification has an `Assert`, which no proof covers.
+    #[serde(skip)]
+    pub has_assertions: bool,
 }
 
 impl Scope {
@@ -87,7 +91,7 @@ impl Scope {
         let is_general = !self.unbounded.is_empty() || (self.is_lemma && self.bounded_numbers.is_empty());
         if self.general().next().is_none() && self.limited().count() == self.fixed.len() {
             ScopeKind::Model
-        } else if is_general && self.limited().count() == self.bounded_numbers.len() {
+        } else if is_general && !self.has_assertions && self.limited().count() == self.bounded_numbers.len() {
             ScopeKind::AllSizes
         } else {
             ScopeKind::Bounded
@@ -148,6 +152,7 @@ impl Scope {
 
         match (general.is_empty(), limited.is_empty()) {
             (true, _) => format!("only for {limited}"),
+            (false, true) if self.has_assertions => format!("for {general}, but not its assertions"),
             (false, true) => format!("for {general}"),
             (false, false) => format!("for {general}, but only for {limited}"),
         }
@@ -168,6 +173,7 @@ pub struct Scopes<'r> {
     proved: Vec<usize>,
     checks: &'r [SideCheck],
     wider: &'r [WiderProof],
+    library: &'r [lang::ast::Module],
 }
 
 impl<'r> Scopes<'r> {
@@ -197,6 +203,7 @@ impl<'r> Scopes<'r> {
             proved: proved.map(|(plan, _)| plan.fact).collect(),
             checks: &proof.verdicts.checks,
             wider: run.wider(),
+            library: &run.front.library,
         })
     }
 
@@ -224,7 +231,21 @@ impl<'r> Scopes<'r> {
     pub fn of_module(&self) -> Option<Scope> {
         let scope = self.of_facts(&self.proved);
         let is_about_model = self.family.is_some() || scope != Scope { is_lemma: true, ..Scope::default() };
-        (is_about_model && !self.proved.is_empty()).then_some(scope)
+        (is_about_model && !self.proved.is_empty())
+            .then(|| Scope { has_assertions: self.has_assertions(), ..scope })
+    }
+
+    fn has_assertions(&self) -> bool {
+        let module = &self.decomposition.program.module;
+        let mut is_found = false;
+        visit_reachable(module, self.proved.iter().map(|fact| &module.facts[*fact].statement), |expr| {
+            if let ExprKind::Apply(id, ..) = expr.kind {
+                let operator = &module.operators[id];
+                is_found |= operator.name.rsplit('!').next() == Some("Assert")
+                    && is_standard_file(self.library, operator.span.file);
+            }
+        });
+        is_found
     }
 
     /// The syntactic scope, without the claims that have no witness.

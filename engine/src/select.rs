@@ -31,6 +31,17 @@ impl Selection {
         &EVERYTHING
     }
 
+    /// Also selects the theorems or obligations with these names. Returns whether any is new.
+    pub(crate) fn add_names<'n>(&mut self, names: impl IntoIterator<Item = &'n String>) -> bool {
+        let n_globs = self.globs.len();
+        for glob in names.into_iter().filter_map(|name| Pattern::new(&glob_of(name)).ok()) {
+            if !self.globs.contains(&glob) {
+                self.globs.push(glob);
+            }
+        }
+        self.globs.len() > n_globs
+    }
+
     /// Restricts the selection to some shards.
     #[must_use]
     pub fn in_shards(self, shards: Option<Shards>) -> Self {

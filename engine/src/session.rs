@@ -45,13 +45,6 @@ impl Session {
         Self { options, solvers: SolverPool::new(worker), cache: answers }
     }
 
-    /// Has no effect.
-    #[deprecated(since = "0.2.0", note = "every session infers invariants; remove the call")]
-    #[must_use]
-    pub fn with_learner<L>(self, _learner: L) -> Self {
-        self
-    }
-
     /// Runs the front end on a module up to `until`, without a solver. Problems in the module become
     /// diagnostics; an error means that a source exists but cannot be read. The properties of its TLC
     /// configuration count as theorems.

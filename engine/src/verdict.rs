@@ -56,6 +56,8 @@ pub struct Verdicts {
     pub unfinished: Option<Unfinished>,
     /// Whether `--only` left something out.
     pub is_partial: bool,
+    /// The theorems and obligations that are not selected, and that a fully selected theorem rests on.
+    pub unselected_premises: BTreeSet<String>,
     /// Whether an empty selection is acceptable, since there may be more shards than obligations.
     pub may_be_empty: bool,
     /// The number of theorems and vacuity checks that are selected, in full or in part.
@@ -663,6 +665,7 @@ impl VerdictBuilder<'_> {
                         || !self.is_fully_selected(theorem_idx)
                 }));
         Verdicts {
+            unselected_premises: self.unselected_premises(&unchecked, &partial),
             may_be_empty: self.selection.is_sharded(),
             n_selected: n_selected_theorems + n_selected_vacuity,
             has_theorem: tree.theorems.iter().any(|plan| plan.root),
@@ -675,6 +678,23 @@ impl VerdictBuilder<'_> {
             internal: self.internal.into_iter().collect(),
             is_partial,
         }
+    }
+
+    /// The names of the `unchecked` nodes that the fully selected theorems reach by the edges of `partial`.
+    fn unselected_premises(
+        &self,
+        unchecked: &BTreeSet<ProofNode>,
+        partial: &BTreeMap<ProofNode, BTreeSet<ProofNode>>,
+    ) -> BTreeSet<String> {
+        let theorems = self.decomposition.tree.theorems.iter().map(|plan| ProofNode::Fact(plan.fact));
+        let mut pending: Vec<ProofNode> = theorems.filter(|claim| !unchecked.contains(claim)).collect();
+        let mut reached = BTreeSet::new();
+        while let Some(claim) = pending.pop() {
+            if reached.insert(claim) {
+                pending.extend(partial.get(&claim).into_iter().flatten());
+            }
+        }
+        reached.intersection(unchecked).map(|claim| self.name(*claim)).collect()
     }
 
     /// The closure of `required` under the obligations that their proofs use, restricted to attempted ones.

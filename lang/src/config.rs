@@ -80,11 +80,9 @@ impl Config {
     }
 }
 
-/// The identifiers and the contents of the string literals of a module or a configuration, in order. TLC
-/// orders strings by their first occurrence as either, which decides the value of a `CHOOSE` among strings or
-/// records.
+/// The tokens of a module or a configuration, without comments. A string literal keeps its quotes.
 pub fn words(file: FileId, text: &str) -> impl Iterator<Item = String> {
-    lexer::tokenize(file, text, 0).into_iter().map(|token| token.text.trim_matches('"').to_owned())
+    lexer::tokenize(file, text, 0).into_iter().map(|token| token.text)
 }
 
 /// The error for a name of a configuration that is none of the `known` ones; `kind` is the expected kind of

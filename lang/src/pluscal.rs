@@ -80,11 +80,15 @@ pub fn edit_warning(file: FileId, text: &str) -> Option<Diagnostic> {
     stale::edit_warning(&Source::find(file, text)?)
 }
 
-/// Whether a text has a written translation that was edited, or that has no checksum to exclude it.
-pub fn may_be_edited(file: FileId, text: &str) -> bool {
-    Source::find(file, text).filter(Source::has_written_translation).is_some_and(|source| {
-        source.recorded_checksum(checksum::TLA).is_none() || stale::edit_warning(&source).is_some()
-    })
+/// The warning for replacing a written translation that was edited, or that has no checksum to exclude it.
+pub fn replacement_warning(file: FileId, text: &str) -> Option<Diagnostic> {
+    let source = Source::find(file, text).filter(Source::has_written_translation)?;
+    if source.recorded_checksum(checksum::TLA).is_some() {
+        return stale::edit_warning(&source);
+    }
+    let name = source.tokens.first()?;
+    let message = format!("the translation of `{}` has no checksum, so it may have been edited", name.text);
+    Some(Diagnostic::error(errors::CHECKSUM, message, name.span, "").warning())
 }
 
 /// Whether [`parse_modules`] translates an algorithm of this text.

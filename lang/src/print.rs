@@ -11,6 +11,17 @@ use crate::ast::{
 /// Deeper proofs are not indented further.
 const MAX_INDENT: usize = 40;
 
+/// A string as a literal of TLA+.
+pub fn quoted(text: &str) -> String {
+    let escaped = text.replace('\\', "\\\\").replace('"', "\\\"").replace('\t', "\\t").replace('\x0c', "\\f");
+    format!("\"{}\"", on_one_line(&escaped))
+}
+
+/// A text of the user for a report. It cannot begin a line, which a CI system may take for a command.
+pub fn on_one_line(text: &str) -> String {
+    text.replace('\n', "\\n").replace('\r', "\\r")
+}
+
 /// A module, from `---- MODULE` to `====`.
 pub fn module(module: &Module) -> String {
     let mut printer = Printer::default();
@@ -438,7 +449,7 @@ impl Printer {
                 self.close(")");
             }
             ExprKind::Number(digits) => self.put(digits),
-            ExprKind::Str(text) => self.string(text),
+            ExprKind::Str(text) => self.put(&quoted(text)),
             ExprKind::Path(steps) => {
                 for (at, step) in steps.iter().enumerate() {
                     if at > 0 {
@@ -654,24 +665,6 @@ impl Printer {
         }
         self.margin = margin;
         self.in_list = true;
-    }
-
-    fn string(&mut self, text: &str) {
-        let mut quoted = String::with_capacity(text.len() + 2);
-        quoted.push('"');
-        for letter in text.chars() {
-            match letter {
-                '"' => quoted.push_str("\\\""),
-                '\\' => quoted.push_str("\\\\"),
-                '\t' => quoted.push_str("\\t"),
-                '\n' => quoted.push_str("\\n"),
-                '\x0c' => quoted.push_str("\\f"),
-                '\r' => quoted.push_str("\\r"),
-                other => quoted.push(other),
-            }
-        }
-        quoted.push('"');
-        self.put(&quoted);
     }
 
     fn bounds(&mut self, bounds: &[Bound]) {

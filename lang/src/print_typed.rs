@@ -336,9 +336,7 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
         ExprKind::Int(value) => {
             let _ = write!(out, "{value}");
         }
-        ExprKind::Str(text) => {
-            let _ = write!(out, "\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""));
-        }
+        ExprKind::Str(text) => out.push_str(&crate::print::quoted(text)),
         ExprKind::Local(id) => out.push_str(&(names.local)(*id)),
         ExprKind::Constant(id) => out.push_str(&names.module.constants[*id].name),
         ExprKind::ConstantApply(id, args) => applied(names, &names.module.constants[*id].name, args, out),

@@ -242,6 +242,7 @@ impl<'a> Resolver<'a> {
                 outlines: BTreeMap::new(),
                 declared_constants: BTreeSet::new(),
                 names: BTreeMap::new(),
+                guessing: BTreeMap::new(),
             },
             is_param: Vec::new(),
             scope: Scope::new(0, ResolutionRole::Direct { facts: false }, String::new()),
@@ -280,6 +281,7 @@ impl<'a> Resolver<'a> {
     fn finish(mut self, mut diagnostics: Vec<Diagnostic>) -> Checked<Module> {
         if self.is_model_checking() {
             self.export_names();
+            self.quantify_guesses();
         } else if self.purpose == Purpose::Proof {
             self.quantify_draws();
         }

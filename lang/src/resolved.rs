@@ -64,6 +64,8 @@ pub struct Module {
     pub declared_constants: BTreeSet<ConstantId>,
     /// For model checking: the value of each name without parameters that is visible in the root module.
     pub names: BTreeMap<String, Expr>,
+    /// For model checking: for a definition that uses Apalache's `Guess`, a copy that is true for some outcome.
+    pub guessing: BTreeMap<DefId, DefId>,
 }
 
 impl Module {

@@ -36,6 +36,32 @@ pub fn creation_permissions(old: Option<&Metadata>) -> Option<Permissions> {
     old.and(None)
 }
 
+/// Creates the missing parts of a folder's path, and closes them and the folder to other users. On Windows, the folders
+/// of a user are closed already.
+pub fn create_private_folder(folder: &Path) -> io::Result<()> {
+    #[cfg(unix)]
+    return system::create_private_folder(folder);
+    #[cfg(windows)]
+    std::fs::create_dir_all(folder)
+}
+
+/// A new file in a folder that has no name yet, so that nothing is left of it if the process is killed. Only some file
+/// systems of Linux have such files.
+pub fn unnamed_file(folder: &Path, permissions: Option<&Permissions>) -> Option<File> {
+    #[cfg(target_os = "linux")]
+    return system::unnamed_file(folder, permissions?).ok();
+    #[cfg(not(target_os = "linux"))]
+    permissions.zip(Some(folder)).and(None)
+}
+
+/// Gives an [`unnamed_file`] a name, which must be free.
+pub fn name_file(file: &File, path: &Path) -> io::Result<()> {
+    #[cfg(target_os = "linux")]
+    return system::name_file(file, path);
+    #[cfg(not(target_os = "linux"))]
+    Err(io::Error::other(format!("{file:?} cannot be named `{}`", path.display())))
+}
+
 /// Gives a file the permissions of another, and on Unix, as far as this user may, its group and owner.
 pub fn copy_access(from: &Metadata, to: &File) -> io::Result<()> {
     #[cfg(unix)]

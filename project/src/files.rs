@@ -1,20 +1,23 @@
 //! Reads and writes the user's files. Every output goes through [`OutputFile::open`] (`tidy`).
 //!
-//! Invariant: an output never replaces a file that this process has read as an input, under any of its names.
-//! The inputs are recorded for the whole process, so that no caller can forget to pass one on.
+//! Invariant: an output never replaces a file that this process has read as an input, under any of its names,
+//! nor any other module or configuration. The inputs are recorded for the whole process, so that no caller can forget to pass one on.
 
+pub(crate) mod draft;
 mod edit;
+pub mod generated;
 
 use std::collections::BTreeSet;
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
-use platform::files::{copy_access, creation_permissions, is_same_file, standard_stream};
-use tempfile::TempPath;
+use platform::files::{copy_access, is_same_file, standard_stream};
 
+use self::draft::Draft;
 pub use self::edit::SourceEdit;
 
 /// Why an edit is refused.
@@ -40,7 +43,7 @@ pub enum WriteMode<'a> {
     Replace,
     /// Like `Replace`, but a new file can be read while it grows.
     Stream,
-    /// Like `Replace`, also for [`InputKind::Data`].
+    /// Like `Replace`, also for [`InputKind::Data`], and for a module or configuration that is no input.
     Update,
     /// Like `Replace`, also for any input, but only while the file has these bytes.
     Edit(&'a [u8]),
@@ -75,6 +78,11 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<()> {
     write_with(path, WriteMode::Replace, contents.as_ref()).with_context(|| write_failure(path))
 }
 
+/// Writes a module or configuration that the command generates.
+pub fn write_source(path: &Path, contents: impl AsRef<[u8]>) -> Result<()> {
+    write_with(path, WriteMode::Update, contents.as_ref()).with_context(|| write_failure(path))
+}
+
 /// Writes a whole output.
 pub fn write_with(path: &Path, mode: WriteMode<'_>, contents: &[u8]) -> io::Result<()> {
     let mut file = OutputFile::open(path, mode)?;
@@ -83,8 +91,8 @@ pub fn write_with(path: &Path, mode: WriteMode<'_>, contents: &[u8]) -> io::Resu
 }
 
 /// Deletes an output of an earlier run.
-pub fn remove(path: &Path) -> Result<()> {
-    let removed = check_permitted(path, WriteMode::Replace).and_then(|()| fs::remove_file(path));
+fn remove(path: &Path) -> Result<()> {
+    let removed = check_permitted(path, WriteMode::Update).and_then(|()| fs::remove_file(path));
     removed.with_context(|| format!("cannot remove `{}`", path.display()))
 }
 
@@ -98,14 +106,14 @@ pub fn write_failure(path: &Path) -> String {
 pub struct OutputFile<'a> {
     file: File,
     mode: WriteMode<'a>,
-    /// The temporary name and the final one, unless the file is written in place.
-    renaming: Option<(TempPath, PathBuf)>,
+    /// Absent if the file is written in place.
+    draft: Option<Draft>,
 }
 
 impl<'a> OutputFile<'a> {
     /// Opens an output, and creates missing folders. Symbolic links and permissions are preserved.
     pub fn open(path: &Path, mode: WriteMode<'a>) -> io::Result<Self> {
-        let in_place = |file| Self { file, mode, renaming: None };
+        let in_place = |file| Self { file, mode, draft: None };
         if mode == WriteMode::Create {
             return File::create_new(path).map(in_place);
         }
@@ -135,28 +143,21 @@ impl<'a> OutputFile<'a> {
             return File::options().create(true).append(true).open(target).map(in_place);
         }
 
-        let mut builder = tempfile::Builder::new();
-        if let Some(permissions) = creation_permissions(old.as_ref()) {
-            builder.permissions(permissions);
-        }
-        let (file, temporary) = builder.tempfile_in(folder)?.into_parts();
-        if let Some(old) = &old {
-            copy_access(old, &file)?;
-        }
-        Ok(Self { file, mode, renaming: Some((temporary, target)) })
+        let (file, draft) = Draft::new(target, old.as_ref())?;
+        Ok(Self { file, mode, draft: Some(draft) })
     }
 
     /// Gives the output its name.
     pub fn finish(self) -> io::Result<()> {
-        let Some((temporary, target)) = self.renaming else { return Ok(()) };
+        let Some(draft) = self.draft else { return Ok(()) };
         // Other outputs can be computed again after a crash.
         if matches!(self.mode, WriteMode::Edit(_)) {
             self.file.sync_all()?;
         }
 
         // The file may have been read or edited since the output was opened.
-        check_permitted(&target, self.mode)?;
-        Ok(temporary.persist(target)?)
+        check_permitted(&draft.target, self.mode)?;
+        draft.finish(&self.file)
     }
 }
 
@@ -186,6 +187,10 @@ fn check_permitted(path: &Path, mode: WriteMode<'_>) -> io::Result<()> {
     let mut protected = inputs.iter().filter(|(_, kind)| Some(*kind) != permitted);
     if protected.any(|(input, _)| is_same_file(input, path)) {
         return Err(io::Error::other("it is an input of this command"));
+    }
+    let is_source = |it: &OsStr| ["tla", "pax", "cfg"].iter().any(|known| it.eq_ignore_ascii_case(known));
+    if mode != WriteMode::Update && fs::canonicalize(path)?.extension().is_some_and(is_source) {
+        return Err(io::Error::other("it is a module or a configuration"));
     }
     Ok(())
 }
@@ -264,8 +269,8 @@ mod tests {
             for mode in [WriteMode::Update, WriteMode::Append, WriteMode::Replace] {
                 let _ = write_with(&file, mode, b"new");
             }
-            assert!(format!("{:#}", remove(&file).unwrap_err()).ends_with("an input of this command"));
             assert_eq!(fs::read_to_string(&file).unwrap(), expected);
+            assert_eq!(remove(&file).is_ok(), kind == InputKind::Data);
         }
     }
 

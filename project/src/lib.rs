@@ -3,9 +3,11 @@
 //! Nothing here depends on a prover. `engine` exports each module under the same name.
 
 pub mod files;
+pub mod grants;
 pub mod model_check;
 pub mod module_environment;
 pub mod module_files;
 pub mod state_folder;
 pub mod stdlib;
+mod string_order;
 pub mod texts;

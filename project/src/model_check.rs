@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use checker::{Model, Named, Settings, Task, Value};
 use lang::ast;
-use lang::config::{self, Config, Replacement};
+use lang::config::Config;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::resolved::{self, ExprKind, Level};
@@ -14,6 +14,7 @@ use lang::source::{FileId, SourceMap};
 
 use crate::module_environment::readable_variables;
 use crate::module_files::ModuleFiles;
+use crate::string_order::string_order;
 
 /// The evaluation steps for one expression of [`evaluate`].
 pub const EVALUATION_STEPS: u64 = 2_000_000;
@@ -70,6 +71,7 @@ fn prepare_with_generated(
     config: &Config,
     generated_files: &[FileId],
 ) -> Result<Prepared, Vec<Diagnostic>> {
+    let string_order = string_order(sources, root, library, config);
     let mut library = library.to_vec();
     let standard_files = checker::override_standard_modules(&mut library, sources).into_iter().collect();
     let options = resolve::Options { purpose, bindings: &config.bindings, generated_files };
@@ -81,22 +83,13 @@ fn prepare_with_generated(
             .filter(|found| found.severity == Severity::Error)
             .collect());
     }
-    // TLC reads the configuration first, then the root module, then the modules that it refers to.
-    let configured = config.bindings.iter().filter(|binding| matches!(binding.to, Replacement::Value(_)));
-    let modules = std::iter::once(root).chain(library.iter().filter(|module| !module.standard));
-    let mut files: Vec<_> = configured
-        .map(|binding| binding.name.span.file)
-        .chain(modules.map(|module| module.span.file))
-        .collect();
-    files.dedup();
-    let string_order =
-        files.into_iter().flat_map(|file| config::words(file, &sources.files[file].text)).collect();
     let environment = readable_variables(sources.files.iter().map(|file| &*file.text));
     let files = ModuleFiles::new(Path::new(&sources.files[root.span.file].name), false);
     let settings = Settings {
         standard_files,
         string_order,
-        environment: environment.into_iter().flatten().collect(),
+        environment_refusal: environment.clone().and_then(Result::err),
+        environment: environment.into_iter().flatten().flatten().collect(),
         files: Some(Arc::new(files)),
         itf_types: checker::ItfTypes::of(&resolved.value, sources),
         ..Settings::default()

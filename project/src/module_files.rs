@@ -4,7 +4,7 @@
 //! A module computes its paths, so they cannot be part of a cache key. A stored result has a list of [`FileReads`]
 //! instead, and is used only if those files are unchanged.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use serde::{Deserialize, Serialize};
 
 use crate::files::{self, InputKind, WriteMode};
+use crate::grants;
 
 /// The megabytes of memory that limit the size of a file, if the caller names no other number.
 const DEFAULT_MEMORY_MB: u32 = 2048;
@@ -29,6 +30,8 @@ pub struct ModuleFiles {
     /// The folder of the module, where a file is read that the working directory lacks.
     folder: PathBuf,
     may_write: bool,
+    /// The canonical paths of the files that the module has replaced, and so may read.
+    written: Mutex<BTreeSet<PathBuf>>,
     memory_mb: u32,
 }
 
@@ -36,7 +39,7 @@ impl ModuleFiles {
     /// The files for the module at this path.
     pub fn new(module: &Path, may_write: bool) -> Self {
         let folder = module.parent().unwrap_or(Path::new("")).to_owned();
-        Self { folder, may_write, memory_mb: DEFAULT_MEMORY_MB }
+        Self { folder, may_write, written: Mutex::default(), memory_mb: DEFAULT_MEMORY_MB }
     }
 
     /// Sets the memory that limits the size of a file.
@@ -47,6 +50,13 @@ impl ModuleFiles {
 
     fn open(&self, path: &str) -> io::Result<File> {
         let path = if Path::new(path).exists() { PathBuf::from(path) } else { self.folder.join(path) };
+        let path = fs::canonicalize(path)?;
+        let is_own = self.written.lock().unwrap_or_else(PoisonError::into_inner).contains(&path);
+        if !is_own && !grants::has_file(&path, &fs::canonicalize(self.folder.join("."))?) {
+            let refusal =
+                "it is hidden or outside the folder of the module; `--allow-read FOLDER` allows that";
+            return Err(io::Error::new(ErrorKind::PermissionDenied, refusal));
+        }
         // A device or a pipe may never end.
         if !fs::metadata(&path)?.is_file() {
             return Err(io::Error::other("it is no regular file"));
@@ -86,7 +96,10 @@ impl checker::Files for ModuleFiles {
         }
 
         let mode = if appends { WriteMode::Append } else { WriteMode::Update };
+        let is_own = !appends || !Path::new(path).exists();
         files::write_with(Path::new(path), mode, text.as_bytes())?;
+        let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
+        written.extend(is_own.then(|| fs::canonicalize(path).ok()).flatten());
         record(path, &Content::Written);
         Ok(())
     }

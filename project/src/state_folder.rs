@@ -1,8 +1,8 @@
 //! The folder in which a model check keeps the states that exceed its memory, and its checkpoint.
 //!
 //! A checkpoint is one file: a line that names the format, a digest of the model, a line of JSON with the files that
-//! the module has read, the checker's bytes, and a CRC-32 of all that. It is written under another name, synced and
-//! renamed, so a crash leaves the last one intact. Format 1 lacks the line of JSON.
+//! the module has read, the checker's bytes, and a CRC-32 of all that. It gets its name only once it is
+//! synced, so a crash leaves the last one intact. Format 1 lacks the line of JSON.
 //!
 //! A search with checkpoints locks the folder. Other searches can share one, because their files have no names.
 
@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use checker::Storage;
 use platform::files::{FolderLock, sync_folder};
 
+use crate::files::draft::Draft;
 use crate::files::{self, InputKind};
 use crate::module_files::{FileReads, ReadRecording};
 
@@ -126,38 +127,24 @@ impl<'a> StateFolder<'a> {
         self.path.join("checkpoint")
     }
 
-    fn partial_checkpoint(&self) -> PathBuf {
-        self.path.join("checkpoint.partial")
-    }
-
-    /// The symbols that a model must have first to resume the checkpoint. Only the first format asks for any.
+    /// The symbols that a model must have to resume the checkpoint.
     pub fn symbols_to_resume(&self) -> io::Result<Vec<String>> {
-        if !self.checkpoint().exists() {
-            return Ok(Vec::new());
-        }
-
-        let mut format = Vec::new();
-        let file = files::open(&self.checkpoint(), InputKind::Data)?;
-        file.take(FORMAT_1_LINE.len() as u64).read_to_end(&mut format)?;
-        if format == FORMAT_1_LINE
-            && let Some(mut stream) = self.checkpoint_to_resume()?
-        {
-            return checker::symbols_of_first_format(&mut stream);
-        }
-        Ok(Vec::new())
+        let stream = if self.checkpoint().exists() { self.checkpoint_to_resume()? } else { None };
+        stream.map_or(Ok(Vec::new()), |mut stream| checker::symbols_of_checkpoint(&mut stream))
     }
 
     /// Deletes the checkpoint of a search that has its answer.
     pub fn discard_checkpoint(&self) {
         if self.lock.get().is_some() {
             // A file that stays only takes space.
-            let _ = (fs::remove_file(self.checkpoint()), fs::remove_file(self.partial_checkpoint()));
+            let _ = fs::remove_file(self.checkpoint());
         }
     }
 
-    fn write_partial(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+    fn write_checkpoint(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
         let identity = self.checkpoints.as_ref().map_or("", |it| &it.identity);
-        let file = BufWriter::with_capacity(BUFFER_BYTES, File::create(self.partial_checkpoint())?);
+        let (file, draft) = Draft::new(self.checkpoint(), None)?;
+        let file = BufWriter::with_capacity(BUFFER_BYTES, file);
         let mut summing = Summing { out: file, sum: crc32fast::Hasher::new() };
         summing.write_all(FIRST_LINE)?;
         summing.write_all(blake3::hash(identity.as_bytes()).as_bytes())?;
@@ -166,7 +153,9 @@ impl<'a> StateFolder<'a> {
 
         let Summing { mut out, sum } = summing;
         out.write_all(&sum.finalize().to_le_bytes())?;
-        out.into_inner()?.sync_all()
+        let file = out.into_inner()?;
+        file.sync_all()?;
+        draft.finish(&file)
     }
 }
 
@@ -189,8 +178,7 @@ impl Storage for StateFolder<'_> {
         fs::create_dir_all(&self.path)?;
         self.claim()?;
 
-        self.write_partial(write).inspect_err(|_| drop(fs::remove_file(self.partial_checkpoint())))?;
-        fs::rename(self.partial_checkpoint(), self.checkpoint())?;
+        self.write_checkpoint(write)?;
         sync_folder(&self.path)?;
 
         *self.last_checkpoint.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();

@@ -5,13 +5,17 @@ use std::io::{self, Read as _};
 use std::iter::successors;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
+use platform::files::is_same_file;
 
 use crate::files::{self, InputKind};
 
 /// The file that lists the module folders of a project: one on each line, relative to the file, with `#` before a
 /// line of comment.
 const PATH_FILE: &str = "paxprove.path";
+
+/// The extensions of the file of a module.
+const EXTENSIONS: [&str; 2] = ["pax", "tla"];
 
 /// A provider of module sources, such as the file system, an editor's buffers or a map.
 pub trait SourceProvider {
@@ -57,18 +61,37 @@ impl Text {
             .with_context(|| format!("cannot read `{}`", file.display()))?;
         Ok(Self { name: file.display().to_string(), bytes })
     }
+
+    /// Reads the file of a module, which must be [the only one](ensure_single_file).
+    pub fn from_module_file(file: &Path) -> Result<Self> {
+        let text = Self::from_file(file)?;
+        ensure_single_file(file)?;
+        Ok(text)
+    }
 }
 
-/// A search path of directories with `.pax` or `.tla` files named after their modules. The first match wins,
-/// and the first directory is that of the root module.
+/// Fails if the module of `M.pax` is also in `M.tla`, or the reverse. Other tools would read the other file.
+pub fn ensure_single_file(file: &Path) -> Result<()> {
+    let twins = EXTENSIONS.map(|extension| file.with_extension(extension));
+    let is_twin = |path: &PathBuf| path != file && path.is_file() && !is_same_file(path, file);
+    match twins.iter().find(|it| is_twin(it)).filter(|_| twins.iter().any(|it| it == file)) {
+        Some(twin) => {
+            bail!("`{}` and `{}` are two files for one module; delete one", file.display(), twin.display())
+        }
+        None => Ok(()),
+    }
+}
+
+/// A search path of directories with `.pax` or `.tla` files named after their modules. The first
+/// directory with a match wins, and the first directory is that of the root module.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SearchPath(pub Vec<PathBuf>);
 
 impl SourceProvider for SearchPath {
     fn read(&self, module: &str) -> Result<Option<Text>> {
-        let names = ["pax", "tla"].map(|extension| format!("{module}.{extension}"));
+        let names = EXTENSIONS.map(|extension| format!("{module}.{extension}"));
         let mut paths = self.0.iter().flat_map(|folder| names.iter().map(|name| folder.join(name)));
-        paths.find(|path| path.is_file()).map(|path| Text::from_file(&path)).transpose()
+        paths.find(|path| path.is_file()).map(|path| Text::from_module_file(&path)).transpose()
     }
 
     fn read_from_parent(&self, module: &str) -> Result<Option<Text>> {

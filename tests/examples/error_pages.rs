@@ -10,7 +10,10 @@ use tests::{diagnose_example, examples, files, read_file, render_diagnostics, ro
 
 /// Diagnostic codes that no small module can demonstrate.
 const WITHOUT_EXAMPLE: &[&str] = &[
+    "apalache-override",
     "assumed-goal",
+    "asymmetric",
+    "checksum-mismatch",
     "deadlock",
     "false-assumption",
     "false-fact",
@@ -23,6 +26,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "java-override",
     "liveness-constrained",
     "liveness-unchecked",
+    "missing-shards",
     "model-family",
     "module-name",
     "no-proof-rule",
@@ -34,6 +38,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "other-configurations",
     "out-of-time",
     "outside-model",
+    "skipped-theorem",
     "standard-module",
     "stopped",
     "trace-mismatch",

@@ -48,5 +48,5 @@ Level == level \in 0..Full
 
 The process is no longer fair, and the old translation has no checksum.
 run: Drain.tla --search 1
-exit: 0
+exit: 3
 says: other fairness conditions

@@ -9,5 +9,5 @@ THEOREM T == c \in BOOLEAN
 
 `b[5]` is unspecified, and `<=>` does not show that it is a Boolean.
 run: EquivalentConstant.tla --search 1
-exit: 0
-says: 1 assumption added
+exit: 3
+says: by assuming `c \in BOOLEAN`

@@ -8,4 +8,4 @@ Same == left = right
 
 Two guesses may differ.
 run: Pick.tla --search 1
-exit: 3
+exit: 1

@@ -10,5 +10,5 @@ THEOREM T == 1 = 1
 
 The theorem of the innermost module is not checked.
 run: TwiceNested.tla --search 1
-exit: 0
+exit: 3
 says: inner-theorem

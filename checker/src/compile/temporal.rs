@@ -80,6 +80,7 @@ impl Compiler<'_> {
                 Ok(())
             })?;
         }
+        liveness.fair_cases = Case::split(&assumed).filter(|_| !fairness.is_empty());
         liveness.atoms = expander.atoms.into_values().collect();
         Ok(liveness)
     }

@@ -78,6 +78,9 @@ impl Lowering<'_> {
                 return Some(self.add(Op::If, [condition, failed, holds], span));
             }
             ("TLCExt!TLCDefer", &[value]) => return Some(value),
+            ("IOUtils!IOEnv", _) if let Some(refusal) = &self.settings.environment_refusal => {
+                return Some(self.fail(ErrorKind::Unsupported, refusal, span));
+            }
             ("IOUtils!IOEnv", _) => {
                 let variables = self.settings.environment.iter();
                 let record =
@@ -89,6 +92,16 @@ impl Lowering<'_> {
                 let message =
                     format!("`{}` would run a command, which paxprove never does", &name["IOUtils!".len()..]);
                 return Some(self.fail(ErrorKind::Unsupported, &message, span));
+            }
+            // In an initial predicate or an action, the resolver has replaced it by a quantifier.
+            ("Apalache!Guess", &[set]) => {
+                let (size, one) = (self.size(set, span), self.int(1, span));
+                let is_single = self.add(Op::Equal, [size, one], span);
+                let only = self.bind(Binder::Choose, set, span, |this, _| truth(this));
+                let message = "`Guess` has no single value here; only `Init` and `Next` may guess, from a set \
+                               that is not empty";
+                let failure = self.fail(ErrorKind::Unsupported, message, span);
+                return Some(self.add(Op::If, [is_single, only, failure], span));
             }
             ("TLC!RandomElement", &[set]) => {
                 let random = self.random(env, span);
@@ -221,7 +234,7 @@ impl Lowering<'_> {
     }
 
     /// The size of a set without building it; it saturates.
-    fn size(&mut self, set: NodeId, span: Span) -> NodeId {
+    pub(super) fn size(&mut self, set: NodeId, span: Span) -> NodeId {
         let Node { op, args, .. } = self.graph[set].clone();
         let (operator, operands) = match (op, &args[..]) {
             (Op::Primitive(P::FunctionSet), &[domain, range]) => {

@@ -203,7 +203,7 @@ impl Lowering<'_> {
         self.primitive(P::Minus, [a, b], span)
     }
 
-    /// `IsFiniteSet(set)`: every set that can be built is finite.
+    /// `IsFiniteSet(set)`: every set that can be counted is finite.
     pub(super) fn is_finite(&mut self, set: NodeId, span: Span) -> NodeId {
         let Node { op, args, is_infinite, .. } = self.graph[set].clone();
         match op {
@@ -215,9 +215,9 @@ impl Lowering<'_> {
             _ if is_infinite => {
                 self.fail(ErrorKind::Infinite, "cannot decide whether this set is finite", span)
             }
-            Op::Primitive(P::FunctionSet | P::Product(_) | P::Range) => self.constant(Id::TRUE, span),
+            // An operand may turn out to be infinite only when it is evaluated.
             _ => {
-                let (size, zero) = (self.primitive(P::Cardinality, [set], span), self.int(0, span));
+                let (size, zero) = (self.size(set, span), self.int(0, span));
                 self.at_most(zero, size, span)
             }
         }

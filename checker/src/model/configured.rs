@@ -3,7 +3,7 @@
 use lang::ast::Name;
 use lang::config::{self, Config};
 use lang::diag::{Code, Diagnostic};
-use lang::resolved::{Expr, ExprKind, Level, Module};
+use lang::resolved::{Expr, ExprKind, Fact, Level, Module};
 use lang::source::Span;
 use lang::typed::FactKind;
 
@@ -83,31 +83,46 @@ impl Task {
         if errors.is_empty() { Ok(task) } else { Err(errors) }
     }
 
-    /// For a module without a configured specification: takes that of its last theorem `Spec => P`, or else
-    /// the default one, and adds the `P` of each theorem about it. An error is located at `at`.
-    pub fn add_theorems(&mut self, module: &mut Module, at: Span) -> Result<(), Vec<Diagnostic>> {
-        let about_definition = |fact: &lang::resolved::Fact| {
-            let ExprKind::Implies(premise, conclusion) = &fact.statement.kind else { return None };
-            (fact.root && premise.level == Level::Temporal)
-                .then(|| (fact.name.clone(), premise.clone(), conclusion.clone()))
-        };
-        let theorems: Vec<(String, Expr, Expr)> = module.facts.iter().filter_map(about_definition).collect();
+    /// For a module without a configured specification: takes that of its last theorem `Spec => P`, or else the
+    /// default one, and adds the `P` of each theorem about it. If some theorems are `wanted`, the others do not count.
+    /// An error is located at `at`.
+    pub fn add_theorems(
+        &mut self,
+        module: &mut Module,
+        wanted: &[String],
+        at: Span,
+    ) -> Result<(), Vec<Diagnostic>> {
+        let mut theorems = module.facts.clone();
+        theorems.retain(|fact| fact.root && fact.kind == FactKind::Theorem);
+        let is_wanted = |fact: &Fact| wanted.contains(&fact.name) && implication(fact).is_some();
+        if theorems.iter().any(is_wanted) {
+            theorems.retain(is_wanted);
+        }
+
+        let main = theorems.iter().rev().find_map(|fact| Some((&fact.name, implication(fact)?.0)));
         let mut reader = Reader { module, errors: Vec::new(), fairness: Vec::new() };
-        self.behavior = match theorems.last() {
-            Some((name, premise, _)) => {
+        self.behavior = match main {
+            Some((name, premise)) => {
                 reader.temporal_formula(&Name { text: name.clone(), span: premise.span }, premise)
             }
             None => reader.default_behavior(&Config::default(), at),
         };
         let Reader { module, mut errors, fairness } = reader;
         self.fairness = fairness;
+
         let is_same = |a: &Expr, b: &Expr| match (&a.kind, &b.kind) {
             (ExprKind::Apply(left, args, _), ExprKind::Apply(right, ..)) => left == right && args.is_empty(),
             _ => a.span == b.span,
         };
-        for (name, premise, conclusion) in &theorems {
-            if theorems.last().is_some_and(|last| is_same(&last.1, premise)) {
-                errors.extend(self.add_property(module, name, conclusion).err().map(|error| *error));
+        for fact in &theorems {
+            match implication(fact).filter(|(premise, _)| main.is_some_and(|it| is_same(it.1, premise))) {
+                Some((_, conclusion)) => {
+                    errors.extend(self.add_property(module, &fact.name, conclusion).err().map(|it| *it));
+                }
+                None if wanted.is_empty() || is_wanted(fact) => {
+                    self.skipped_theorems.push((fact.name.clone(), fact.span));
+                }
+                None => {}
             }
         }
         if errors.is_empty() { Ok(()) } else { Err(errors) }
@@ -138,6 +153,12 @@ impl Task {
         }
         Ok(())
     }
+}
+
+/// The two sides of a theorem `Spec => P`.
+fn implication(fact: &Fact) -> Option<(&Expr, &Expr)> {
+    let ExprKind::Implies(premise, conclusion) = &fact.statement.kind else { return None };
+    (premise.level == Level::Temporal).then_some((premise, conclusion))
 }
 
 /// Looks up the names of a configuration in the module.
@@ -207,7 +228,24 @@ impl Reader<'_> {
             Level::Action,
             "a next-state action",
         );
-        Some(Behavior { init: init?, next: next? })
+        Some(Behavior { init: self.guessing(&init?), next: self.guessing(&next?) })
+    }
+
+    /// A part of a specification in which each `Guess` has all its outcomes.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "elsewhere a guess stays, and is an error")]
+    fn guessing(&self, formula: &Expr) -> Expr {
+        let kind = match &formula.kind {
+            _ if self.module.guessing.is_empty() => return formula.clone(),
+            ExprKind::Apply(id, args, time) => {
+                ExprKind::Apply(*self.module.guessing.get(id).unwrap_or(id), args.clone(), *time)
+            }
+            ExprKind::And(_) | ExprKind::Always(_) => formula.kind.map_children(|it| self.guessing(it)),
+            ExprKind::ActionBox(action, subscript) => {
+                ExprKind::ActionBox(self.guessing(action), subscript.clone())
+            }
+            _ => return formula.clone(),
+        };
+        Expr::new(kind, formula.level, formula.span)
     }
 
     fn specification(&mut self, name: &Name) -> Option<Behavior> {
@@ -216,7 +254,7 @@ impl Reader<'_> {
     }
 
     fn temporal_formula(&mut self, name: &Name, formula: &Expr) -> Option<Behavior> {
-        let parts = split(self.module, formula);
+        let parts = split(self.module, &self.guessing(formula));
         let of_form = |form| parts.iter().filter(move |part| part.form == form);
         let init: Vec<Expr> = of_form(Form::Initial).map(|part| part.formula.clone()).collect();
         let next: Vec<Expr> = match of_form(Form::Box).collect::<Vec<_>>()[..] {

@@ -231,7 +231,7 @@ impl<'a> Interpreter<'a> {
                 Bool(any(instances.map(|env| Ok(self.truth(body, &env)? == wanted)))? == wanted)
             }
             K::Choose(binder, body) => {
-                for item in elements(binder.domain.as_ref().ok_or(stuck)?)? {
+                for item in self.range(binder, env, expr)? {
                     if self.truth(body, &env.with(binder.local, item.clone()))? {
                         return Ok(item);
                     }
@@ -282,9 +282,9 @@ impl<'a> Interpreter<'a> {
                     .collect::<Outcome<_>>()?,
             ),
             K::Tuple(items) => Value::sequence(items.iter().map(value).collect::<Outcome<Vec<_>>>()?),
-            K::Function(Binder { local, domain: Some(domain), .. }, body) => {
-                let pair = |key: Value| Ok((key.clone(), self.value(body, &env.with(*local, key))?));
-                Function(elements(domain)?.into_iter().map(pair).collect::<Outcome<_>>()?)
+            K::Function(binder, body) => {
+                let pair = |key: Value| Ok((key.clone(), self.value(body, &env.with(binder.local, key))?));
+                Function(self.range(binder, env, expr)?.into_iter().map(pair).collect::<Outcome<_>>()?)
             }
             K::Index(function, key) => self.apply(function, env, value(key)?)?,
             K::Field(record, field) => self.apply(record, env, Str(field.text.clone()))?,
@@ -344,8 +344,10 @@ impl<'a> Interpreter<'a> {
             (K::Union(a, b), _) => Ok(within(a)? || within(b)?),
             (K::Intersect(a, b), _) => Ok(within(a)? && within(b)?),
             (K::Minus(a, b), _) => Ok(within(a)? && !within(b)?),
-            (K::SetFilter(Binder { local, domain: Some(base), .. }, condition), _) => {
-                Ok(within(base)? && self.truth(condition, &env.with(*local, item.clone()))?)
+            (K::SetFilter(binder @ Binder { local, domain: Some(base), .. }, condition), _) => {
+                Ok(matches(binder, item)
+                    && within(base)?
+                    && self.truth(condition, &env.with(*local, item.clone()))?)
             }
             (K::Powerset(base), Set(items)) => self.contains_all(base, env, items),
             (K::SequenceSet(range), _) => {
@@ -397,8 +399,8 @@ impl<'a> Interpreter<'a> {
     /// functions a value.
     fn apply(&self, function: &'a Expr, env: &Env<'a>, key: Value) -> Outcome {
         self.nested(function, || match (&function.kind, self.unfold(function, env)) {
-            (K::Function(Binder { local, domain: Some(domain), .. }, body), _)
-                if self.contains(domain, env, &key)? =>
+            (K::Function(binder @ Binder { local, domain: Some(domain), .. }, body), _)
+                if matches(binder, &key) && self.contains(domain, env, &key)? =>
             {
                 self.value(body, &env.with(*local, key))
             }
@@ -422,9 +424,16 @@ impl<'a> Interpreter<'a> {
         Ok(Function(pairs))
     }
 
+    /// The values of a bound variable.
+    fn range(&self, binder: &'a Binder, env: &Env<'a>, at: &Expr) -> Outcome<Vec<Value>> {
+        let mut members = self.elements(binder.domain.as_ref().ok_or(at.span)?, env)?;
+        members.retain(|member| matches(binder, member));
+        Ok(members)
+    }
+
     /// One environment for each way to bind the names.
     pub(super) fn bindings(&self, binders: &'a [Binder], env: &Env<'a>, at: &Expr) -> Outcome<Vec<Env<'a>>> {
-        let domains = binders.iter().map(|binder| self.elements(binder.domain.as_ref().ok_or(at.span)?, env));
+        let domains = binders.iter().map(|binder| self.range(binder, env, at));
         let bind = |row: Vec<Value>| {
             binders.iter().zip(row).fold(env.clone(), |env, (binder, value)| env.with(binder.local, value))
         };
@@ -478,6 +487,11 @@ impl<'a> Interpreter<'a> {
             _ => a.cmp(b),
         })
     }
+}
+
+/// Whether a bound variable takes a member of its set. A pattern takes only the tuples of its length.
+fn matches(binder: &Binder, member: &Value) -> bool {
+    binder.arity.is_none_or(|arity| member.as_sequence().is_some_and(|items| items.len() == arity))
 }
 
 /// A disjunction: true if any operand is, even if others have no value.

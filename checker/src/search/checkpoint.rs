@@ -15,7 +15,6 @@ use lang::source::Span;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-pub use self::first_format::symbols_of_first_format;
 use super::Search;
 use super::ledger::Totals;
 use super::memory::STORED_STATES;
@@ -64,6 +63,23 @@ impl Supplement {
             other_registers: Vec::new(),
         }
     }
+}
+
+/// The model values and then the strings of the search that wrote this stream.
+///
+/// Another release may order the strings differently. A model that resumes the search must have these as its
+/// [`string_order`](crate::Settings::string_order), so that they keep their ids, and `CHOOSE` its values.
+pub fn symbols_of_checkpoint(input: &mut dyn Read) -> io::Result<Vec<String>> {
+    // Each format has one more empty record at its start, and every header begins with the symbols.
+    let mut header = read_record(input)?;
+    if header.is_empty() {
+        header = read_record(input)?;
+    }
+    if header.is_empty() {
+        read_value::<Supplement>(input)?;
+        header = read_record(input)?;
+    }
+    postcard::from_bytes(&header).map_err(io::Error::other)
 }
 
 impl Search<'_> {

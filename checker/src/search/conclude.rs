@@ -57,6 +57,9 @@ impl Search<'_> {
                 Outcome::Violation(self.violation(kind, position, trace))
             }
         };
+        let has_passed = matches!(outcome, Outcome::Complete | Outcome::Stopped(Limit::Depth | Limit::Exit))
+            && self.ledger.totals.n_passed == 0;
+        let asymmetry = (has_passed && self.options.tests_symmetry).then(|| self.find_asymmetry()).flatten();
         let coverage = self.coverage();
         let mut bounded: Vec<_> =
             self.workers.iter().flat_map(|worker| worker.m.effects.bounded.clone()).collect();
@@ -72,6 +75,8 @@ impl Search<'_> {
             walks: Vec::new(),
             is_liveness_checked,
             may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
+            has_no_fair_behavior: self.ledger.has_no_fair_behavior,
+            asymmetry,
             n_permutations: self.workers[0].fingerprinter.symmetry.as_ref().map_or(1, |it| it.n_permutations),
             is_trace_guided: false,
             progress: self.ledger.progress(),

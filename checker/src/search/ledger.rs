@@ -108,6 +108,7 @@ pub(super) struct Ledger<'a> {
     /// Once the limit on states is reached: the state at which the search ends.
     overflow: Option<usize>,
     pub(super) event: Option<Event>,
+    pub(super) has_no_fair_behavior: bool,
 }
 
 impl<'a> Ledger<'a> {
@@ -134,6 +135,7 @@ impl<'a> Ledger<'a> {
             statistics: Counters::default(),
             n_reserved_bytes: 0,
             event: None,
+            has_no_fair_behavior: false,
         }
     }
 
@@ -372,8 +374,20 @@ impl<'a> Ledger<'a> {
             (Err(reached), _) => event.or(Some(limit(reached))),
             // A property that cannot be compiled does not keep the others from being checked.
             (Ok(None), Err(error)) => Some(Event::stateless(Finding::Error(error.clone()))),
-            (Ok(None), Ok(_)) => event,
+            (Ok(None), Ok(_)) => event.or_else(|| self.check_fairness().err().map(limit)),
         }
+    }
+
+    fn check_fairness(&mut self) -> Result<(), Limit> {
+        if let Some((liveness, graph)) = self.model.liveness().zip(self.graph.as_ref()) {
+            self.has_no_fair_behavior = liveness.has_no_fair_behavior(graph, self.allowance(graph))?;
+        }
+        Ok(())
+    }
+
+    fn allowance(&self, graph: &StateGraph) -> Allowance<'a> {
+        // The graph does not grow during a check, so the room for doubling it is free too.
+        Allowance { n_bytes: self.n_free_bytes() + graph.n_peak_bytes() / 2, stop: self.options.stop }
     }
 
     fn find_lasso(&mut self, threads: &Threads) -> Result<Option<Event>, Limit> {
@@ -381,9 +395,7 @@ impl<'a> Ledger<'a> {
             graph.resolve_edges(threads);
         }
         let (Some(liveness), Some(graph)) = (self.model.liveness(), &self.graph) else { return Ok(None) };
-        // The graph does not grow during the check, so the room for doubling it is free too.
-        let n_bytes = self.n_free_bytes() + graph.n_peak_bytes() / 2;
-        let lasso = liveness.find_lasso(graph, Allowance { n_bytes, stop: self.options.stop }, threads)?;
+        let lasso = liveness.find_lasso(graph, self.allowance(graph), threads)?;
         Ok(lasso.map(|lasso| Event::stateless(Finding::Lasso(Box::new(lasso)))))
     }
 

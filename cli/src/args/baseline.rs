@@ -12,7 +12,7 @@ use super::{CacheOptions, Input, SolverLimits, TableFormat};
 #[command(
     after_help = "A baseline records a module's obligations, how each is discharged, and its cost. It is \
                   meant for review and version control: `specs/x.baseline` for `specs/x.pax`.\n\
-                  Exit codes of `check`: 0 no regression; 6 the proof costs much more, or covers less; \
+                  Exit codes of `check`: 0 no regression; 6 a statement has changed, or the proof costs much more or covers less; \
                   1, 3, 7 as for `prove`; 3 also if a required comparison is not possible; 2 the baseline \
                   is missing or unreadable."
 )]
@@ -27,7 +27,7 @@ pub struct Baseline {
 pub enum Action {
     /// Prove each module, and record its obligations and their costs
     Write(Write),
-    /// Prove each module, and fail if it costs much more than recorded or if coverage was lost
+    /// Prove each module, and fail if a statement has changed, coverage was lost, or it costs much more
     Check(Compare),
     /// Prove each module, and show all differences from the baseline without failing on them
     Diff(Compare),
@@ -88,13 +88,14 @@ pub struct Compare {
     /// Fail if the recorded obligations together cost over X times as much, and over `--floor` more
     #[arg(long, value_name = "X", default_value_t = 1.5, value_parser = ratio)]
     pub max_total: f64,
-    /// Fail if the number of obligations or their total cost, new ones included, exceeds X times the recorded one
+    /// Fail if the number of obligations or their total cost, new ones included, exceeds X times the recorded one;
+    /// default: fail if the number grows by a fifth
     #[arg(long, value_name = "X", value_parser = ratio)]
     pub max_growth: Option<f64>,
     /// Run the kernel, and fail unless it still confirms each theorem that is recorded as confirmed
     #[arg(long)]
     pub require_confirmed: bool,
-    /// Fail if the baseline has no scopes, or has the costs of another solver or encoding
+    /// Fail if the baseline has no statements or scopes, or has the costs of another solver or encoding
     #[arg(long)]
     pub require_comparable: bool,
     /// Never fail on costs of at most N resource units

@@ -34,7 +34,7 @@ pub struct Conform {
     /// Value of a constant, such as `Nodes={n1, n2}` or `Values=STRING`; may be repeated
     #[arg(long, value_name = "NAME=EXPR", value_parser = setting)]
     pub constant: Vec<(String, String)>,
-    /// Do not check the invariants of the configuration
+    /// Do not check the invariants and properties of the configuration
     #[arg(long)]
     pub no_invariants: bool,
     /// An action that may be taken without a line in the log; may be repeated

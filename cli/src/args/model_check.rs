@@ -91,7 +91,7 @@ pub struct ModelCheck {
     /// Do not use symmetry reduction
     #[arg(long)]
     pub no_symmetry: bool,
-    /// How to treat a deadlock; `error` yields to `CHECK_DEADLOCK FALSE`; default: a warning
+    /// How to treat a deadlock; `error` yields to `CHECK_DEADLOCK FALSE`; default: `error`
     #[arg(long, value_enum, value_name = "HOW", conflicts_with = "unroll")]
     pub deadlock: Option<DeadlockPolicy>,
     /// Go on after a violation of an invariant or an action property

@@ -20,12 +20,12 @@ use engine::solvers::{Backends, SolverPool};
 use engine::stop::Stop;
 use engine::unnamed::UnnamedFacts;
 use engine::wording::listed;
-use engine::{driver, load, written};
+use engine::{driver, load, omissions, written};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
 use lang::ast;
 use lang::diag::{Checked, Severity};
-use lang::resolved::{Fact, Module, Proof};
+use lang::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use lang::source::Span;
 use lang::typed::FactKind;
 use report::text::Style;
@@ -72,7 +72,8 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     super::note_ignored_modules(file, &loaded.sources, &loaded.root)?;
     let Checked { value: module, diagnostics } =
         lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost.clone());
-    super::warn_of_ignored_code(&[loaded.diagnostics.as_slice(), &diagnostics].concat())?;
+    let diagnostics = [loaded.diagnostics.clone(), diagnostics].concat();
+    super::warn_of_ignored_code(&diagnostics)?;
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
     let proved = confirmed_by_steps(file, &loaded, args.jobs, supervisor)?;
@@ -118,6 +119,10 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     if let Some(assumption) = confirmation.assumptions.iter().find(is_added) {
         bail!("`{name}` adds `{assumption}`, which `--strict` forbids");
     }
+    if let Some(reason) = omissions::describe(&diagnostics) {
+        withhold(&mut confirmation, &reason);
+    }
+    withhold_added(&mut confirmation, &stated_assumptions(&module, &loaded), untested.as_deref());
     let status = confirmation.status();
     let verdict = if status == ExitStatus::Proved { "CONFIRMED\n" } else { "NOT CONFIRMED\n" };
     let without =
@@ -150,6 +155,50 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
         }
     };
     Ok(Output { text, status })
+}
+
+fn withhold(confirmation: &mut Confirmation, reason: &str) {
+    for theorem in confirmation.theorems.iter_mut().filter(|it| it.outcome.is_ok()) {
+        theorem.outcome = Err(reason.to_owned());
+    }
+}
+
+/// Withholds the theorems that hold only with something that the certificate adds. An assumption is granted if the
+/// module states it, or if it is true of a configured model, on which only `untested` could not be evaluated.
+fn withhold_added(confirmation: &mut Confirmation, stated: &[&str], untested: Option<&[String]>) {
+    let is_granted = |assumption: &&str| {
+        stated.contains(assumption)
+            || untested.is_some_and(|untested| untested.iter().all(|it| it != assumption))
+    };
+    let mut added = confirmation.assumptions.iter().filter_map(|it| it.strip_prefix("ASSUME "));
+    if let Some(assumption) = added.find(|it| !is_granted(it)) {
+        let reason = format!("the certificate assumes `{assumption}`; state that in the module");
+        withhold(confirmation, &reason);
+    }
+
+    for theorem in &mut confirmation.theorems {
+        if let Some(premise) = theorem.outcome.as_ref().ok().and_then(|premises| premises.first()) {
+            theorem.outcome =
+                Err(format!("the certificate adds the premise `{premise}`; state that in the lemma"));
+        }
+    }
+}
+
+/// The texts of the conjuncts of the module's assumptions.
+fn stated_assumptions<'l>(module: &Module, loaded: &'l LoadedModule) -> Vec<&'l str> {
+    let assumptions = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+    let mut pending: Vec<&Expr> = assumptions.map(|fact| &fact.statement).collect();
+    let mut texts = Vec::new();
+    while let Some(formula) = pending.pop() {
+        if let ExprKind::And(conjuncts) = &formula.kind {
+            pending.extend(conjuncts);
+        }
+        // In another file, or at another column, the same text may have another meaning.
+        let Span { file, start, end } = formula.span;
+        let text = loaded.sources.files[file].text.get(start as usize..end as usize);
+        texts.extend(text.filter(|text| file == loaded.root.span.file && !text.contains('\n')));
+    }
+    texts
 }
 
 fn ensure_no_error(file: &Path, loaded: &LoadedModule) -> Result<()> {

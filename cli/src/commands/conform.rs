@@ -1,7 +1,7 @@
 //! `paxprove conform`: checks that logs of an implementation are a behavior of a specification.
 //!
 //! Invariant: the exit code is 0 only if the logs were read to their ends, and a behavior fits all their
-//! lines and violates no configured invariant.
+//! lines and satisfies the configured invariants and properties, as far as a finite behavior can.
 
 pub(crate) mod json;
 mod text;
@@ -12,16 +12,21 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
-use checker::{Evaluator, Limit, Program, Task};
+use checker::{Evaluator, Limit, Named, Program, Task};
 use conform::{Layout, Log, Outcome, Report};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::files::{self, InputKind};
 use engine::load::{LoadedModule, load_configured};
 use engine::model_check::{Prepared, prepare};
+use engine::omissions;
 use engine::stop::Reason;
 use engine::unnamed::UnnamedFacts;
+use engine::wording::listed;
+use indexmap::IndexSet;
 use lang::diag::{Code, Diagnostic, Severity};
+use lang::resolved::{Expr, ExprKind, Module};
+use lang::typed::TemporalOp;
 use report::text::Style;
 
 use super::Output;
@@ -43,11 +48,21 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 struct Validation<'a> {
     args: &'a Conform,
     loaded: LoadedModule,
-    /// The assumptions that could not be evaluated.
-    unevaluated_assumptions: Vec<String>,
+    unchecked: Unchecked,
     /// The result, or the errors that prevented a search.
     report: Result<Report, Vec<Diagnostic>>,
     time: Duration,
+}
+
+/// The names of the formulas that the search does not check.
+#[derive(Default)]
+struct Unchecked {
+    /// The assumptions that could not be evaluated.
+    assumptions: Vec<String>,
+    /// The properties with a part that no finite behavior violates.
+    liveness: IndexSet<String>,
+    /// The properties with another temporal part.
+    temporal: IndexSet<String>,
 }
 
 /// Validates the logs and reports the result.
@@ -59,12 +74,12 @@ pub fn run(args: &Conform, style: Style, supervisor: &Supervisor) -> Result<Outp
     let logs = args.logs.iter().map(|log| open(log)).collect::<Result<Vec<_>>>()?;
     super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
-    let (mut unnamed, mut unevaluated_assumptions) = (UnnamedFacts::default(), Vec::new());
-    let report = match compile(&mut loaded, args, &mut unnamed, &mut unevaluated_assumptions)? {
+    let (mut unnamed, mut unchecked) = (UnnamedFacts::default(), Unchecked::default());
+    let report = match compile(&mut loaded, args, &mut unnamed, &mut unchecked)? {
         Ok(program) => Ok(search(&program, &loaded, logs, args, supervisor)?),
         Err(errors) => Err(errors),
     };
-    let validation = Validation { args, loaded, unevaluated_assumptions, report, time: started.elapsed() };
+    let validation = Validation { args, loaded, unchecked, report, time: started.elapsed() };
     let text = match args.format {
         ExplanationFormat::Human => unnamed.describe(&text::render(&validation, style)),
         ExplanationFormat::Json => json::render(&validation)?,
@@ -90,7 +105,7 @@ fn compile(
     loaded: &mut LoadedModule,
     args: &Conform,
     unnamed: &mut UnnamedFacts,
-    unevaluated: &mut Vec<String>,
+    unchecked: &mut Unchecked,
 ) -> Result<Result<Program, Vec<Diagnostic>>> {
     if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
         return Ok(Err(loaded.diagnostics.clone()));
@@ -108,13 +123,25 @@ fn compile(
             *unnamed = UnnamedFacts::new(&module, &loaded.sources, at.file);
 
             let mut task = Task::configured(&mut module, &config, &settings)?;
-            // The theorems of the module are not checked, so these are taken first.
-            let invariants = if args.no_invariants { Vec::new() } else { task.invariants.clone() };
-            if task.behavior.is_none() {
-                task.add_theorems(&mut module, at)?;
+            if args.no_invariants {
+                task.clear_properties();
             }
-            let behavior = task.behavior.as_ref().expect("a task without errors has a specification now");
-            let program = Program::new(&module, behavior, &task.assumptions, &invariants, &settings);
+            for Named { name, formula } in &task.liveness {
+                let list = if is_liveness(&module, formula) {
+                    &mut unchecked.liveness
+                } else {
+                    &mut unchecked.temporal
+                };
+                list.insert(name.clone());
+            }
+
+            // The theorems of the module are not checked, but may name its specification.
+            let mut of_theorems = Task::default();
+            if task.behavior.is_none() {
+                of_theorems.add_theorems(&mut module, &[], at)?;
+            }
+            let behavior = task.behavior.as_ref().or(of_theorems.behavior.as_ref());
+            let program = Program::new(&module, behavior.expect("there was no error"), &task, &settings);
             let mut evaluator = Evaluator::new(&program, 1 << 30, &|| None);
             for (assumption, (name, term)) in task.assumptions.iter().zip(&program.assumptions) {
                 evaluator.allow_steps(ASSUMPTION_STEPS);
@@ -130,12 +157,28 @@ fn compile(
                         );
                         return Err(vec![error.help("give the constants the values that the program had")]);
                     }
-                    Err(_) => unevaluated.push(name.clone()),
+                    Err(_) => unchecked.assumptions.push(name.clone()),
                 }
             }
             Ok(program)
         });
     Ok(compiled)
+}
+
+/// Whether a temporal formula asks only that something happen in the future, so that no log violates it.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other formula may be false of a finite behavior")]
+fn is_liveness(module: &Module, formula: &Expr) -> bool {
+    use TemporalOp::{Eventually, LeadsTo, StrongFair, WeakFair};
+    match &formula.kind {
+        ExprKind::Temporal(Eventually | LeadsTo | WeakFair | StrongFair, _) => true,
+        ExprKind::And(items) => items.iter().all(|it| is_liveness(module, it)),
+        ExprKind::Or(items) => items.iter().any(|it| is_liveness(module, it)),
+        ExprKind::Always(body) | ExprKind::Implies(_, body) | ExprKind::Quantifier(_, _, body) => {
+            is_liveness(module, body)
+        }
+        ExprKind::Apply(id, ..) => !module.defs[*id].recursive && is_liveness(module, &module.defs[*id].body),
+        _ => false,
+    }
 }
 
 fn search(
@@ -194,12 +237,26 @@ fn max_unlogged(args: &Conform) -> u16 {
 impl Validation<'_> {
     fn status(&self) -> ExitStatus {
         match self.report.as_ref().map(|report| &report.outcome) {
+            Ok(Outcome::Accepted) if self.omission().is_some() => ExitStatus::Undecided,
             Ok(Outcome::Accepted) => ExitStatus::Proved,
             Ok(Outcome::Violated) => ExitStatus::Refuted,
             Ok(Outcome::Empty) => ExitStatus::NothingSelected,
             Ok(Outcome::Failed(failure)) if failure.gap.is_none() => ExitStatus::Refuted,
             Ok(Outcome::Failed(_)) => ExitStatus::Undecided,
             Ok(Outcome::Invalid(_)) | Err(_) => ExitStatus::Usage,
+        }
+    }
+
+    /// Why a log that fits may still violate what the user has asked for.
+    fn omission(&self) -> Option<String> {
+        let unevaluated = self.report.as_ref().map_or(&[][..], |report| &report.unevaluated_invariants);
+        let temporal = Vec::from_iter(self.unchecked.temporal.iter().cloned());
+        if !unevaluated.is_empty() {
+            Some(format!("{} could not be evaluated", listed(unevaluated)))
+        } else if !temporal.is_empty() {
+            Some(format!("{} cannot be checked on a log", listed(&temporal)))
+        } else {
+            omissions::describe(&self.loaded.diagnostics)
         }
     }
 

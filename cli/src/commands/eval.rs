@@ -107,7 +107,7 @@ fn compile(loaded: &mut LoadedModule, args: &Eval) -> Result<Result<Compiled, Ve
     let specified = args.trace.as_ref().and_then(|_| {
         let mut task = Task::configured(&mut module, &config, &settings).ok()?;
         if task.behavior.is_none() {
-            task.add_theorems(&mut module, at).ok()?;
+            task.add_theorems(&mut module, &[], at).ok()?;
         }
         task.behavior
     });
@@ -116,7 +116,10 @@ fn compile(loaded: &mut LoadedModule, args: &Eval) -> Result<Result<Compiled, Ve
 
     let named: Vec<Named> =
         expressions.iter().map(|formula| Named { name: String::new(), formula: formula.clone() }).collect();
-    Ok(Ok(Compiled { program: Program::new(&module, &behavior, &[], &named, &settings), expressions }))
+    Ok(Ok(Compiled {
+        program: Program::new(&module, &behavior, &Task { invariants: named, ..Task::default() }, &settings),
+        expressions,
+    }))
 }
 
 /// The user's text of an expression, which is the body of a generated definition.

@@ -1,13 +1,14 @@
 //! `paxprove extract`: proves a module and the locality of its actions, and writes it as a Rust crate.
 
 use std::fmt::Write as _;
-use std::path::Path;
 
 use anyhow::{Result, bail};
 use engine::driver::{self, exit};
 use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::files;
+use engine::files::generated::{GeneratedFile, GeneratedFolder, Owner};
+use engine::omissions::STALE_TRANSLATION;
 use engine::select::Selection;
 use extract::{Extraction, MAIN_FILE, Options, Runtime, THEOREM_PREFIX};
 use report::text::{Style, module_diagnostics, verdict_line};
@@ -34,8 +35,18 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         return Ok(Output { text, status: ExitStatus::Usage });
     };
     super::warn_of_ignored_code(&front.diagnostics)?;
+    // A file in the way is reported before the proof, which may take minutes.
+    let files = crate_files(&extraction);
+    GeneratedFolder::open(&args.out, "extract")?.check(&files)?;
+
     let mut text = extraction.summary.clone();
     let n_theorems = extraction.n_theorems();
+    if let Some(stale) = front.diagnostics.iter().find(|it| it.code == STALE_TRANSLATION) {
+        return Ok(Output {
+            text: format!("NOT EXTRACTED: {}\n", stale.message),
+            status: ExitStatus::Undecided,
+        });
+    }
     if n_theorems > 0 || !args.assume_theorems {
         let session = session(supervisor, args.solving.options(), args.caching.open()?)?;
         let mut watcher = ProgressWatcher::new(supervisor);
@@ -62,7 +73,14 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         }
         let _ = writeln!(text, "{}", verdict_line(&run, status));
     }
-    write_crate(&args.out, &extraction)?;
+    // The program is the user's from the start, and a second one would make `cargo run` ambiguous.
+    let has_program = args.out.join(MAIN_FILE).exists() || args.out.join("src/bin").exists();
+    for name in GeneratedFolder::open(&args.out, "extract")?.write(&files)? {
+        let _ = writeln!(text, "note: `{}` was edited, and is kept", args.out.join(name).display());
+    }
+    if let Some((name, program)) = extraction.files.iter().find(|it| it.0 == MAIN_FILE && !has_program) {
+        files::write(&args.out.join(name), program)?;
+    }
     let assumed = if args.assume_theorems { ", assuming the module's theorems" } else { "" };
     let locality = match n_theorems {
         0 => "by its form".to_owned(),
@@ -73,13 +91,11 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
     Ok(Output { text: if style.detail == 0 { last } else { text + &last }, status: ExitStatus::Proved })
 }
 
-fn write_crate(folder: &Path, extraction: &Extraction) -> Result<()> {
-    // A second program would make `cargo run` ambiguous.
-    let has_program = folder.join(MAIN_FILE).exists() || folder.join("src/bin").exists();
-
-    for (name, text) in extraction.files.iter().filter(|(name, _)| name != MAIN_FILE || !has_program) {
-        let path = folder.join(name);
-        files::write(&path, text)?;
-    }
-    Ok(())
+/// The files of a crate but its program.
+fn crate_files(extraction: &Extraction) -> Vec<GeneratedFile> {
+    let file = |(name, text): &(String, String)| {
+        let owner = if name == "Cargo.toml" { Owner::Shared } else { Owner::Command };
+        GeneratedFile { name: name.clone(), text: text.clone(), owner }
+    };
+    extraction.files.iter().filter(|(name, _)| name != MAIN_FILE).map(file).collect()
 }

@@ -1,17 +1,17 @@
 //! `paxprove merge`: combines the results of `prove --shard`, which splits the obligations of a proof among
 //! several machines.
 
-use std::fmt::Write as _;
 use std::io::{self, Write as _};
 
 use anyhow::Result;
 use engine::cache::Cache;
 use engine::driver::Run;
-use engine::exit::ExitStatus;
+use engine::omissions::MISSING_SHARDS;
 use engine::saved::{MergedRuns, SavedRun, merge_runs};
 use engine::shard::Shards;
 use engine::wording::counted;
 use engine::written::StepOptions;
+use lang::diag::Diagnostic;
 use report::text::Style;
 
 use super::Output;
@@ -46,37 +46,30 @@ pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output
         shards: shards.clone(),
         proofs: &proofs,
         steps: step_options,
+        rejects_deadlock: !options.allows_deadlock,
         ..ProveSettings::default()
     };
-    let runs = prove_files(&session, &wanted, &settings, supervisor)?;
+    let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
+    if let Some(shards) = &shards {
+        for run in &mut runs {
+            report_missing_shards(run, shards);
+        }
+    }
     let cache_summary = session.cache().map_or_default(|cache| cache.render_summary(style.detail > 1));
     io::stderr().write_all(cache_summary.as_bytes())?;
     let request = report_request(&wanted, &options, style.detail > 1);
-    let mut output = report_runs(&runs, &request, &args.output, style)?;
-    if let (Some(shards), true) = (&shards, args.require_complete) {
-        io::stderr().write_all(render_missing_shards(&runs, shards).as_bytes())?;
-        output.status = output.status.and(ExitStatus::Undecided);
-    }
-    Ok(output)
+    report_runs(&runs, &request, &args.output, style)
 }
 
-/// Renders the error that lists the missing shards and their obligations.
-fn render_missing_shards(runs: &[Run], shards: &Shards) -> String {
+/// Adds the warning that lists the missing shards and their obligations.
+fn report_missing_shards(run: &mut Run, shards: &Shards) {
     let missing: Vec<String> =
         (1..=shards.count).filter(|index| !shards.indices.contains(index)).map(|it| it.to_string()).collect();
-    let mut text = format!("error: missing shards (of {}): {}\n", shards.count, missing.join(", "));
-    for run in runs {
-        let Some(decomposition) = &run.front.decomposition else { continue };
-        let obligations = shards.excluded_ids(&decomposition.tree);
-        let _ = writeln!(
-            text,
-            "{}: {}",
-            run.front.file.display(),
-            counted(obligations.len(), "missing obligation")
-        );
-        for id in obligations {
-            let _ = writeln!(text, "    {id}");
-        }
-    }
-    text
+    let message = format!("shards are missing (of {}): {}", shards.count, missing.join(", "));
+    let obligations = run.front.decomposition.as_ref().map_or_default(|it| shards.excluded_ids(&it.tree));
+    let mut note = counted(obligations.len(), "missing obligation");
+    note.extend(obligations.iter().flat_map(|id| ["\n    ", id]));
+
+    let warning = Diagnostic::error(MISSING_SHARDS, message, run.front.ast.name.span, "proved in part");
+    run.front.diagnostics.push(warning.warning().note(note).help("pass the saved file of every shard"));
 }

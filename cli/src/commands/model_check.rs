@@ -34,8 +34,10 @@ use checker::{
 };
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
-use engine::load::{LoadedModule, load_configured};
+use engine::load::{LoadedModule, load_configured, sibling_module_names};
+use engine::omissions;
 use engine::stop::Reason;
+use engine::written::one_file::inner_theorem_errors;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::{SourceMap, Span};
 use refute::UnrollResult;
@@ -43,7 +45,7 @@ use report::text::{Style, render_diagnostics};
 
 pub(super) use self::configured::constant_binding;
 use super::Output;
-use crate::args::{ModelCheck, TraceFormat};
+use crate::args::{DeadlockPolicy, ModelCheck, TraceFormat};
 use crate::progress::ProgressWatcher;
 use crate::supervisor::Supervisor;
 
@@ -73,6 +75,8 @@ struct ModelCheckResult {
     printed: Vec<String>,
     /// Warnings besides those of the report.
     warnings: Vec<Diagnostic>,
+    /// The bindings of the configuration that replace infinite sets.
+    replaced_sets: Vec<String>,
     /// Remarks on the violation.
     hints: Vec<String>,
     /// The predicates that could not be evaluated in some state.
@@ -178,7 +182,6 @@ fn search(
         ("--cell", args.cell.is_some()),
         ("--checkpoint", args.checkpoint.is_some()),
         ("--continue", args.continues),
-        ("--deadlock", args.deadlock.is_some()),
         ("--dot", args.dot.is_some()),
         ("--dump", args.dump.is_some()),
         ("--resume", args.resume),
@@ -236,9 +239,36 @@ fn search(
         if loaded.configuration.is_some() {
             configured::check(loaded, request)
         } else {
-            typed::check(loaded, request)
+            let others = if args.check.is_empty() { theorems_of_other_modules(&loaded) } else { Vec::new() };
+            let mut checked = typed::check(loaded, request)?;
+            if let Ok(checked) = &mut checked {
+                checked.warnings.extend(others);
+            }
+            Ok(checked)
         }
     })
+}
+
+/// A warning for each other module of the file that has theorems.
+fn theorems_of_other_modules(LoadedModule { sources, root, .. }: &LoadedModule) -> Vec<Diagnostic> {
+    let warning = |name: String| {
+        let message = format!("the theorems of the module `{name}` were not checked");
+        let error =
+            Diagnostic::error(omissions::SKIPPED_THEOREM, message, root.name.span, "only this one is");
+        error.help("move that module to a file of its own")
+    };
+    let siblings = sibling_module_names(sources, root).into_iter().map(warning);
+    inner_theorem_errors(root).into_iter().chain(siblings).map(Diagnostic::warning).collect()
+}
+
+/// The warning that a module without a configuration has a theorem that the search does not check.
+fn skipped_theorem(name: &str, span: Span) -> Diagnostic {
+    let subject =
+        if name.contains('@') { "a theorem without a name".to_owned() } else { format!("`{name}`") };
+    let label = "no property of the specification that was searched";
+    Diagnostic::error(omissions::SKIPPED_THEOREM, format!("{subject} was not checked"), span, label)
+        .warning()
+        .help("name what is to be checked with `--check`, or with a configuration")
 }
 
 fn stepping(args: &ModelCheck) -> Stepping {
@@ -277,8 +307,17 @@ impl ModelCheckResult {
         args.depth_first && self.model.depends_on_level()
     }
 
-    fn new(sources: SourceMap, model: Model, report: Report) -> Self {
+    fn new(sources: SourceMap, model: Model, mut report: Report, args: &ModelCheck) -> Self {
+        match args.deadlock {
+            Some(DeadlockPolicy::Allow) => report.deadlock = None,
+            // The step may exist with a number that the search has left out.
+            None if !report.bounded.is_empty() => {}
+            Some(DeadlockPolicy::Error) | None => report.reject_deadlock(&model),
+        }
+
         let task = model.task();
+        let warnings =
+            task.skipped_theorems.iter().map(|(name, span)| skipped_theorem(name, *span)).collect();
         let is_symmetry_unused = task.symmetry.is_some() && !task.liveness.is_empty();
         let note = "no symmetry reduction: it would be unsound for the liveness properties";
         Self {
@@ -293,7 +332,8 @@ impl ModelCheckResult {
             report,
             notes: is_symmetry_unused.then(|| note.to_owned()).into_iter().collect(),
             printed: Vec::new(),
-            warnings: Vec::new(),
+            warnings,
+            replaced_sets: Vec::new(),
             hints: Vec::new(),
             not_evaluated: Vec::new(),
             skipped_liveness: Vec::new(),
@@ -379,6 +419,22 @@ impl ModelCheckResult {
         self.model.task().behavior.is_some() && self.report.n_states == 0 && !self.report.bounded.is_empty()
     }
 
+    /// Why no violation was possible, if that is so.
+    fn vacuity(&self) -> Option<&'static str> {
+        let is_complete =
+            matches!(self.report.outcome, Outcome::Complete) && self.model.task().behavior.is_some();
+        if is_complete && self.report.n_states == 0 && self.report.bounded.is_empty() {
+            Some("the model has no initial state")
+        } else {
+            (is_complete && self.report.has_no_fair_behavior).then_some("the model has no fair behavior")
+        }
+    }
+
+    /// The warnings that something was left out.
+    fn omissions(&self) -> impl Iterator<Item = &Diagnostic> {
+        self.report.asymmetry.iter().chain(&self.warnings).filter(|it| omissions::is_omission(it))
+    }
+
     fn status(&self, args: &ModelCheck) -> ExitStatus {
         let task = self.model.task();
         // Like TLC, a configuration without properties checks assumptions, assertions and evaluation.
@@ -387,9 +443,11 @@ impl ModelCheckResult {
         let is_settled = self.not_evaluated.is_empty()
             && self.unevaluated_assumptions.is_empty()
             && self.unchecked_liveness().is_empty()
+            && self.omissions().next().is_none()
             && !self.may_lack_initial_states();
         let passed = match (is_settled, has_checks) {
             (false, _) => ExitStatus::Undecided,
+            _ if self.vacuity().is_some() => ExitStatus::Vacuous,
             (true, false) => ExitStatus::NothingSelected,
             (true, true) => ExitStatus::Proved,
         };

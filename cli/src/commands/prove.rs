@@ -73,6 +73,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
         is_unconfigured: false,
+        rejects_deadlock: !args.solving.options().allows_deadlock,
         apalache,
         proofs: &[],
         stream: is_streamed.then_some(&stream),
@@ -211,6 +212,8 @@ pub struct ProveSettings<'a> {
     pub steps: StepOptions,
     /// Whether the configuration beside a module is left out.
     pub is_unconfigured: bool,
+    /// Whether a deadlock of the configured model is an error.
+    pub rejects_deadlock: bool,
     /// The behaviors that the command line names.
     pub apalache: ApalacheOptions,
     /// The proofs to start from.
@@ -248,8 +251,9 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, is_unconfigured, apalache, proofs, stream, steps, known } =
-        settings;
+    let ProveSettings {
+        shards, is_rechecked, is_unconfigured, apalache, proofs, stream, steps, known, ..
+    } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
@@ -289,7 +293,11 @@ pub fn prove_files(
 
             let unnamed = front.unnamed.clone();
             let on_proof = |theorem: &str| watcher.show_proof(&unnamed.describe(theorem));
-            let mut run = driver::prove(front, &selection, &Solving { on_proof: &on_proof, ..solving })?;
+            let shown = Solving { on_proof: &on_proof, ..solving };
+            let mut run = driver::prove_with_premises(front, &selection, &shown)?;
+            if settings.rejects_deadlock {
+                run.reject_deadlock();
+            }
             if *is_rechecked {
                 recheck(&mut run, &solving)?;
             }

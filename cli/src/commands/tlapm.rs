@@ -17,7 +17,7 @@ use engine::event::unwatched;
 use engine::exit::ExitStatus;
 use engine::load;
 use engine::resources::StageTimes;
-use engine::texts::SearchPath;
+use engine::texts::{SearchPath, SourceProvider, Text};
 use engine::written::StepOptions;
 use engine::written::one_file::FileProofs;
 use lang::diag::Severity;
@@ -33,7 +33,7 @@ enum Outcome {
     Passed,
     /// The line range has no obligation.
     NothingSelected,
-    /// A step has no proof, or an omitted one.
+    /// A step or a cited theorem has no proof, or an omitted one.
     Incomplete,
     /// An obligation is not proved.
     Failed,
@@ -51,6 +51,38 @@ impl Outcome {
             (Self::Incomplete, true) => 11,
             (Self::NothingSelected, true) => 12,
         }
+    }
+}
+
+/// The modules that come with `tlapm`, and that others often copy.
+const LIBRARY: [&str; 9] = [
+    "Bags",
+    "BagsTheorems",
+    "FiniteSetTheorems",
+    "FiniteSets",
+    "NaturalsInduction",
+    "RealTime",
+    "SequenceTheorems",
+    "TLAPS",
+    "WellFoundedInduction",
+];
+
+/// Finds modules as `tlapm` does: in the working directory, by `-I`, in its library, and last beside the file.
+struct Lookup {
+    first: SearchPath,
+    last: SearchPath,
+}
+
+impl SourceProvider for Lookup {
+    fn read(&self, module: &str) -> Result<Option<Text>> {
+        match self.first.read(module)? {
+            None if !LIBRARY.contains(&module) => self.last.read(module),
+            found => Ok(found),
+        }
+    }
+
+    fn read_from_parent(&self, module: &str) -> Result<Option<Text>> {
+        self.last.read_from_parent(module)
     }
 }
 
@@ -88,9 +120,8 @@ fn check_files(arguments: &Arguments, supervisor: &Supervisor) -> Result<Outcome
 }
 
 fn check_file(file: &Path, arguments: &Arguments, solving: &engine::attempt::Solving<'_>) -> Result<Outcome> {
-    let SearchPath(mut folders) = load::search_path(file, &arguments.include);
-    folders.push(PathBuf::new());
-    let loaded = load::load_with(file, &SearchPath(folders));
+    let first = SearchPath([&[PathBuf::new()], &arguments.include[..]].concat());
+    let loaded = load::load_with(file, &Lookup { first, last: load::search_path(file, &[]) });
     let errors: Vec<_> =
         loaded.diagnostics.iter().filter(|found| found.severity == Severity::Error).cloned().collect();
 
@@ -124,7 +155,10 @@ fn check_file(file: &Path, arguments: &Arguments, solving: &engine::attempt::Sol
     }
 
     let results = proofs.check(solving)?;
-    messages.results(&obligations, &results);
+    messages.results(&obligations, &results, arguments.strict);
+    if results.assumed.iter().any(|theorem| theorem.lacks_proof) {
+        outcome = outcome.max(Outcome::Incomplete);
+    }
     let has_failed =
         results.contradiction.is_some() || results.obligations.iter().any(|result| !result.holds);
     Ok(if has_failed { Outcome::Failed } else { outcome })

@@ -72,16 +72,17 @@ pub(crate) fn read_text(sources: &mut SourceMap, file: &Path) -> Result<FileId> 
     Ok(read.value)
 }
 
-/// Saves a new translation. The module is first copied to `.old` if that is wanted, or if the old translation
-/// may be edited. Returns a warning if it was.
+/// Saves a new translation. If the old one may have been edited, the module is first copied to a new file, and the
+/// result is a warning. Otherwise it is copied to `.old` if that is wanted.
 pub(crate) fn save(edit: SourceEdit<'_>, file: FileId, wants_copy: bool) -> Result<Option<Diagnostic>> {
-    if !wants_copy && !pluscal::may_be_edited(file, edit.old) {
+    let (copy, warning) = (edit.path.with_extension("old"), pluscal::replacement_warning(file, edit.old));
+    if !wants_copy && warning.is_none() {
         return edit.save().map(|()| None);
     }
 
-    let copy = edit.path.with_extension("old");
     ensure!(copy != edit.path, "`{}` has the name of its own backup; rename it", copy.display());
-    edit.save_with_copy(&copy)?;
-    Ok(pluscal::edit_warning(file, edit.old)
-        .map(|it| it.help(format!("it is replaced; the edits are in `{}`", copy.display()))))
+    // The Toolbox and other scripts of `pcal.trans` expect this one name.
+    let copy =
+        if wants_copy { edit.save_with_copy(&copy).map(|()| copy) } else { edit.save_with_new_copy(&copy) }?;
+    Ok(warning.map(|it| it.help(format!("it is replaced; the edits are in `{}`", copy.display()))))
 }

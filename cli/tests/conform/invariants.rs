@@ -90,9 +90,9 @@ fn a_violation_after_an_incomplete_search_is_undecided() {
 }
 
 #[test]
-fn an_invariant_without_a_value_is_listed() {
+fn an_invariant_without_a_value_is_undecided() {
     let report = check(&SEATS.replace("INVARIANTS", "INVARIANTS Endless"), &["Pay a"], &[]);
-    assert_accepted(&report);
+    assert_eq!((&report["verdict"], &report["exit_code"]), (&"undecided".into(), &3.into()));
     assert_eq!(report["unsettled_invariants"], serde_json::json!(["Endless"]));
 }
 

@@ -56,8 +56,8 @@ fn walks_of_the_model_checker_are_accepted() {
     );
     assert!(code == 0 && output.contains("every action is taken"), "{output}");
 
-    for test in std::fs::read_dir(folder.join("tests")).expect("a folder") {
-        let test = test.expect("a test case").path();
+    let files = std::fs::read_dir(folder.join("tests")).expect("a folder").flatten().map(|it| it.path());
+    for test in files.filter(|path| path.extension().is_some()) {
         let (code, output) = program::run_in(&folder, &["conform", "Example", &test.to_string_lossy()]);
         assert_eq!(code, 0, "{output}");
     }

@@ -146,8 +146,12 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
 ];
 
 /// The modules that may write files: that for the user's files, and those for the cache and for checkpoints.
-const FILE_WRITERS: [&str; 3] =
-    ["project/src/files.rs", "engine/src/cache/folder.rs", "project/src/state_folder.rs"];
+const FILE_WRITERS: [&str; 4] = [
+    "project/src/files.rs",
+    "project/src/files/draft.rs",
+    "engine/src/cache/folder.rs",
+    "project/src/state_folder.rs",
+];
 /// The calls that change a file.
 const FILE_WRITES: [&str; 8] = [
     "fs::write",

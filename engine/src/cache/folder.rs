@@ -7,8 +7,10 @@
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Once};
 use std::time::{Duration, SystemTime};
 
+use platform::files::create_private_folder;
 use solver::canonical::Key;
 
 use super::entry::{Entry, decode_hint, encode_hint};
@@ -31,6 +33,7 @@ const KINDS: [&str; 3] = ["a", "h", "m"];
 #[derive(Clone, Debug)]
 pub struct CacheFolder {
     root: PathBuf,
+    closing: Arc<Once>,
 }
 
 /// The statistics of a cache folder.
@@ -68,7 +71,7 @@ struct CacheFile {
 impl CacheFolder {
     /// The cache folder for this format version under `root`. It is created on the first write.
     pub fn new(root: &Path) -> Self {
-        Self { root: root.join(VERSION) }
+        Self { root: root.join(VERSION), closing: Arc::new(Once::new()) }
     }
 
     /// The path of the folder.
@@ -86,7 +89,7 @@ impl CacheFolder {
     /// Writes an entry.
     pub fn store_entry(&self, entry: &Entry) -> io::Result<()> {
         let text = entry.to_bytes().map_err(io::Error::other)?;
-        write_entry(&self.entry_path(entry.key), &text)
+        self.write(&self.entry_path(entry.key), &text)
     }
 
     /// Removes the entries that came from a shared cache and have not been solved locally since.
@@ -117,7 +120,7 @@ impl CacheFolder {
 
     /// Stores the labels of an unsat core under `name`.
     pub fn store_hint(&self, name: &str, labels: &[String]) -> io::Result<()> {
-        write_entry(&self.named_path("h", name), &encode_hint(labels).map_err(io::Error::other)?)
+        self.write(&self.named_path("h", name), &encode_hint(labels).map_err(io::Error::other)?)
     }
 
     /// Reads the memo stored under `name`.
@@ -128,7 +131,7 @@ impl CacheFolder {
 
     /// Stores a memo under `name`.
     pub fn store_memo(&self, name: &str, text: &[u8]) -> io::Result<()> {
-        write_entry(&self.named_path("m", name), text)
+        self.write(&self.named_path("m", name), text)
     }
 
     /// Iterates over all entries, yielding an error for each damaged one.
@@ -190,7 +193,21 @@ impl CacheFolder {
         let path = self.root.join("swept");
         let is_recent =
             fs::metadata(&path).and_then(|it| it.modified()).is_ok_and(|time| age(time) <= TOUCH_INTERVAL);
-        !is_recent && write_entry(&path, b"").is_ok()
+        !is_recent && self.write(&path, b"").is_ok()
+    }
+
+    /// Writes a file atomically. Only this user can read it, since it may have values that a module has read.
+    fn write(&self, path: &Path, text: &[u8]) -> io::Result<()> {
+        // An earlier release has left the folder open. That of another user is theirs to close.
+        self.closing.call_once(|| drop(create_private_folder(&self.root)));
+
+        let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
+        let temporary_file = || tempfile::Builder::new().prefix(TEMP_PREFIX).tempfile_in(folder);
+        let mut new =
+            temporary_file().or_else(|_| create_private_folder(folder).and_then(|()| temporary_file()))?;
+        new.write_all(text)?;
+        new.persist(path).map_err(|error| error.error)?;
+        Ok(())
     }
 
     fn entry_path(&self, key: Key) -> PathBuf {
@@ -247,40 +264,4 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, String> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(error) => Err(format!("it cannot be read: {error}")),
     }
-}
-
-/// Writes a file of the cache atomically.
-fn write_entry(path: &Path, text: &[u8]) -> io::Result<()> {
-    let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
-    let mut new = temporary_file(folder).or_else(|_| {
-        fs::create_dir_all(folder)?;
-        temporary_file(folder)
-    })?;
-    new.write_all(text)?;
-    new.persist(path).map_err(|error| error.error)?;
-    Ok(())
-}
-
-fn temporary_file(folder: &Path) -> io::Result<tempfile::NamedTempFile> {
-    let mut builder = tempfile::Builder::new();
-    builder.prefix(TEMP_PREFIX);
-    // Use ordinary permissions, limited only by the umask, so that the folder can be shared.
-    if let Some(permissions) = platform::files::creation_permissions(None) {
-        builder.permissions(permissions);
-    }
-    builder.tempfile_in(folder)
-}
-
-/// Replaces a file atomically.
-#[deprecated(since = "0.3.0", note = "use `engine::files::write`")]
-pub fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
-    crate::files::write_with(path, crate::files::WriteMode::Update, text)
-}
-
-/// Replaces a file atomically by what `write` puts into a temporary one.
-#[deprecated(since = "0.3.0", note = "use `engine::files`")]
-pub fn create_atomically(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
-    let mut draft = tempfile::NamedTempFile::new()?;
-    write(draft.as_file_mut())?;
-    crate::files::write_with(path, crate::files::WriteMode::Update, &fs::read(draft.path())?)
 }

@@ -5,7 +5,7 @@
 
 use lang::ast::{Expr, ExprKind, Name, OperatorDef, Unit, UnitKind};
 use lang::config::{self, Binding, Config, Replacement};
-use lang::diag::{Code, Diagnostic};
+use lang::diag::{Code, Diagnostic, Severity};
 use lang::parse::parse;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::resolved::{self, Level, Module};
@@ -59,9 +59,14 @@ pub(crate) fn configure(
     invariants: &[String],
 ) -> Config {
     let mut config = loaded.configuration.as_ref().map_or_default(|found| found.config.clone());
-    if options.names_behaviors() {
+    // Apalache never reads `Spec` unless a configuration names it.
+    let has_default_behavior = !options.invariants.is_empty()
+        && [&config.specification, &config.init, &config.next].iter().all(|it| it.is_none())
+        && ["Init", "Next"].iter().all(|name| declared_names(loaded).any(|it| it.text == *name));
+    if options.names_behaviors() || has_default_behavior {
         replace_specification(loaded, options, &mut config);
     }
+    let has_overrides = *options != ApalacheOptions::default() && bind_overrides(loaded, &mut config);
     if let Some(predicate) = &options.constants {
         assume(loaded, predicate);
         for binding in bind_constants(loaded, predicate) {
@@ -73,7 +78,7 @@ pub(crate) fn configure(
         config.properties = Vec::new();
     }
 
-    let mut has_model = options.names_behaviors() || options.constants.is_some();
+    let mut has_model = options.names_behaviors() || options.constants.is_some() || has_overrides;
     if !options.invariants.is_empty() {
         // The configuration may replace the specification, or a part of it.
         let resolution = resolve::Options {
@@ -109,6 +114,44 @@ fn replace_specification(loaded: &mut LoadedModule, options: &ApalacheOptions, c
     config.specification = None;
     config.init = named.init;
     config.next = named.next;
+}
+
+/// The names of the constants and definitions of the root module and of those that it extends.
+fn declared_names(loaded: &LoadedModule) -> impl Iterator<Item = &Name> {
+    let units = extended_modules(loaded).into_iter().flat_map(|module| &module.units);
+    units.flat_map(|unit| {
+        if let UnitKind::Operator(definition) = &unit.kind {
+            vec![&definition.name]
+        } else if let UnitKind::Function(definition) = &unit.kind {
+            vec![&definition.name]
+        } else if let UnitKind::Constants(constants) = &unit.kind {
+            constants.iter().map(|it| &it.name).collect()
+        } else {
+            Vec::new()
+        }
+    })
+}
+
+/// Replaces each `X` by the definition `OVERRIDE_X`, as Apalache does, unless the configuration binds `X`. Returns
+/// whether there is one.
+fn bind_overrides(loaded: &mut LoadedModule, config: &mut Config) -> bool {
+    let mut notes = Vec::new();
+    for replacement in declared_names(loaded) {
+        let Some(target) = replacement.text.strip_prefix("OVERRIDE_") else { continue };
+        let is_declared = declared_names(loaded).any(|it| it.text == target);
+        if is_declared && config.bindings.iter().all(|it| it.name.text != target) {
+            let name = Name { text: target.to_owned(), span: replacement.span };
+            let to = Replacement::Definition(replacement.clone());
+            config.bind(Binding { name, module: None, args: Vec::new(), to });
+
+            let message = format!("`{}` replaces `{target}`, as in Apalache", replacement.text);
+            let note = Diagnostic::error(Code("apalache-override"), message, replacement.span, "");
+            notes.push(Diagnostic { severity: Severity::Note, ..note });
+        }
+    }
+    let has_overrides = !notes.is_empty();
+    loaded.diagnostics.extend(notes);
+    has_overrides
 }
 
 /// Assumes a predicate as early as it is defined, since a theorem may use only the assumptions before it.

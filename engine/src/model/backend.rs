@@ -114,7 +114,7 @@ pub(super) fn check_within(
     let limit = time_limit(Duration::MAX, stop);
     let report = checker::check(
         model,
-        &Options { limits, stop: &limit, storage: Some(storage), ..Options::default() },
+        &Options { limits, stop: &limit, storage: Some(storage), tests_symmetry: true, ..Options::default() },
     );
     Work::State.charge(report.n_states as u64);
     result_of(model, &or_guided(model, report, &Options { limits, stop: &limit, ..Options::default() }))
@@ -174,6 +174,7 @@ fn check_end(model: &Model, report: &Report) -> CheckEnd {
                 CheckEnd::NotChecked(error.message.clone())
             }
         },
+        _ if let Some(asymmetry) = &report.asymmetry => CheckEnd::NotChecked(asymmetry.message.clone()),
         Outcome::Complete if model.task().behavior.is_none() => CheckEnd::AssumptionsHold,
         Outcome::Stopped(_) if model.task().behavior.is_none() => {
             CheckEnd::NotChecked("the assumptions take too long to evaluate".to_owned())
@@ -315,7 +316,8 @@ fn explore_with(model: &Model, divisor: u8, storage: Option<&dyn Storage>, stop:
         [TIME_LIMIT, TIME_LIMIT_WITH_WALKS].map(|it| time_limit(it / u32::from(divisor), stop));
 
     let options = Options { limits: divided(BRIEF, divisor), stop: &limit, ..Options::default() };
-    let mut report = checker::check(model, &Options { storage, ..options });
+    let mut report =
+        checker::check(model, &Options { storage, tests_symmetry: storage.is_some(), ..options });
     if !matches!(
         report.outcome,
         Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory | Limit::Disk | Limit::Time)

@@ -2,19 +2,20 @@
 //!
 //! A user who states `Leader \in Node` or "any two quorums intersect" as an invariant asks whether that is true. So a
 //! part about constants alone may use only the module's assumptions and the types of the constants: their sorts, that
-//! numbers are natural, and that sets are finite.
+//! numbers are natural, and that sets are finite. A theorem that states such a type must not assume it either.
 
 use std::collections::BTreeSet;
 
 use lang::diag::{Code, Diagnostic};
 use lang::typed::{
-    BuiltinSet, Expr, ExprKind, FactKind, ImplicitAssumptionKind, Module, OperatorId, Quantifier, TemporalOp,
-    mentions_variables,
+    BuiltinSet, Expr, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module, OperatorId,
+    Quantifier, TemporalOp, mentions_variables,
 };
 use vcgen::decompose::Decomposition;
-use vcgen::expr::free_locals;
+use vcgen::expr::{free_locals, visit_reachable};
 
 use super::assumptions::{Exclusion, without_model_assumptions};
+use crate::assumptions::consistency::constants_of;
 use crate::assumptions::implied::formula_of;
 use crate::attempt::Solving;
 use crate::vacuity::solve::implies;
@@ -74,13 +75,61 @@ pub(super) fn check(
                         needed.insert(position, assumption);
                     }
                 }
-                assumed_goal(&module.facts[fact].name, goal, needed.iter().map(|it| it.0.clone()).collect())
-                    .into()
+                let label = "true of the configured constants, but no assumption of the module implies it";
+                let needed = needed.iter().map(|it| it.0.clone()).collect();
+                assumed_goal(&module.facts[fact].name, goal, label, needed).into()
             }
         };
         checks.push(SideCheck::new(CheckKind::ConstantGoals, [fact], result));
     }
     checks
+}
+
+/// Rejects those of the `proved` theorems that state the type of a constant, and assume it. A configured model has
+/// that type, so with one only a theorem that states nothing else is rejected.
+pub(crate) fn restated(
+    decomposition: &mut Decomposition,
+    proved: &BTreeSet<usize>,
+    has_model: bool,
+) -> Vec<SideCheck> {
+    let added = decomposition.program.module.implicit_assumptions.clone();
+    let mut checks = Vec::new();
+    for fact in proved {
+        let used = || added.iter().filter(|it| !it.is_type_premise() && it.theorems.contains(fact));
+        if used().next().is_none() {
+            continue;
+        }
+        let mut parts = constant_parts(decomposition, *fact);
+        parts.retain(|part| !matches!(part.kind, ExprKind::And(_) | ExprKind::Apply(..)));
+
+        let module = &decomposition.program.module;
+        let restated: Vec<_> =
+            parts.iter().filter_map(|it| Some((it, used().find(|a| states_type(module, it, a))?))).collect();
+        let theorem = &module.facts[*fact];
+        let is_whole = restated.len() == parts.len() && is_constant(module, &theorem.statement);
+        if let Some((part, assumption)) = restated.first().filter(|_| is_whole || !has_model) {
+            let label = "no assumption of the module implies this";
+            let failure = assumed_goal(&theorem.name, part, label, vec![assumption.statement.clone()]);
+            checks.push(SideCheck::new(CheckKind::ConstantGoals, [*fact], failure));
+        }
+    }
+    checks
+}
+
+/// Whether a formula states the type of the constant that an added assumption gives a type.
+fn states_type(module: &Module, formula: &Expr, assumption: &ImplicitAssumption) -> bool {
+    let is_subject = |term: &Expr| {
+        let mut constants = constants_of(module, term).into_iter();
+        matches!(term.kind, ExprKind::Constant(_))
+            && constants.any(|it| module.constants[it].name == assumption.name)
+    };
+    let is_size = assumption.about == ImplicitAssumptionKind::Size;
+    if let ExprKind::In(term, set) | ExprKind::SubsetEq(term, set) = &formula.kind {
+        let mut has_builtin = false;
+        visit_reachable(module, [set], |it| has_builtin |= matches!(it.kind, ExprKind::Builtin(_)));
+        return !is_size && has_builtin && is_subject(term);
+    }
+    matches!(&formula.kind, ExprKind::IsFinite(set) if is_size && is_subject(set))
 }
 
 /// Whether an assumption says only that a set is finite, or that a constant is a natural number.
@@ -139,10 +188,9 @@ fn is_constant(module: &Module, formula: &Expr) -> bool {
         && free_locals(formula).is_empty()
 }
 
-fn assumed_goal(theorem: &str, goal: &Expr, assumptions: Vec<String>) -> Failure {
+fn assumed_goal(theorem: &str, goal: &Expr, label: &str, assumptions: Vec<String>) -> Failure {
     let cause = format!("ASSUME {}", assumptions.join(r" /\ "));
     let message = format!("a part of `{theorem}` would be proved by assuming {}", listed(&assumptions));
-    let label = "true of the configured constants, but no assumption of the module implies it";
     let error = Diagnostic::error(Code("assumed-goal"), message, goal.span, label);
     Failure::Rejected(cause, Box::new(error.help(Exclusion::Proved(assumptions).advice())))
 }

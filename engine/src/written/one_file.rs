@@ -12,7 +12,7 @@ use budget::Budget;
 use lang::ast::{self, UnitKind};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolved::Module;
-use lang::resolved::proofs::{ClaimId, Leaf, LeafId, LeafKind, Place};
+use lang::resolved::proofs::{Basis, ClaimId, Leaf, LeafId, LeafKind, Place};
 use lang::source::{FileId, Span};
 
 use super::{CheckedLeaf, ClaimResults, LeafAnswer, check_leaves, messages, resolve_steps};
@@ -68,6 +68,8 @@ pub struct Assumed {
     pub name: String,
     /// Its name in its own module, or else its statement.
     pub span: Span,
+    /// Whether its proof, or that of a theorem that it cites, is missing or omitted in some step.
+    pub lacks_proof: bool,
 }
 
 impl<'f> FileProofs<'f> {
@@ -162,8 +164,11 @@ impl<'f> FileProofs<'f> {
                 .push(ObligationResult { holds: leaf.answer.holds(), remark: messages::warning(&leaf) });
         }
 
-        let describe =
-            |id: ClaimId| Assumed { name: proofs.claims[id].name.clone(), span: proofs.claims[id].span };
+        let describe = |id: ClaimId| Assumed {
+            name: proofs.claims[id].name.clone(),
+            span: proofs.claims[id].span,
+            lacks_proof: grounds.lacks_proof(id),
+        };
         Ok(FileResults { obligations, assumed: assumed.into_iter().map(describe).collect(), contradiction })
     }
 
@@ -187,13 +192,14 @@ impl<'f> FileProofs<'f> {
 }
 
 /// An error for each inner module with a theorem. Such a theorem has leaves only in an instance, where it may say less.
-fn inner_theorem_errors(module: &ast::Module) -> Vec<Diagnostic> {
+pub fn inner_theorem_errors(module: &ast::Module) -> Vec<Diagnostic> {
     let mut errors = Vec::new();
     for unit in &module.units {
         let UnitKind::Module(inner) = &unit.kind else { continue };
         if let Some(theorem) = inner.units.iter().find(|unit| matches!(unit.kind, UnitKind::Theorem(_))) {
             let message = format!("the theorems of the inner module `{}` cannot be checked", inner.name.text);
-            let error = Diagnostic::error(Code("inner-theorem"), message, theorem.span, "not checked");
+            let error =
+                Diagnostic::error(crate::omissions::INNER_THEOREM, message, theorem.span, "not checked");
             errors.push(error.help("move the module to a separate file"));
         }
         errors.extend(inner_theorem_errors(inner));
@@ -284,6 +290,22 @@ impl Grounds<'_> {
             && claim.span.file != self.front.ast.span.file
             && !self.trusted.contains(&claim.span.file)
             && !self.results.has_checked(id)
+    }
+
+    fn lacks_proof(&self, theorem: ClaimId) -> bool {
+        let proofs = &self.results.module.proofs;
+        let (mut pending, mut seen) = (vec![theorem], BTreeSet::from([theorem]));
+        while let Some(id) = pending.pop() {
+            let mut leaves = proofs.leaves.iter().filter(|leaf| leaf.theorem == id);
+            let cited = leaves.clone().flat_map(|leaf| &leaf.citations.claims).copied();
+            pending.extend(cited.filter(|it| self.is_assumed(*it) && seen.insert(*it)));
+            if proofs.claims[id].basis == Basis::Missing
+                || leaves.any(|leaf| matches!(leaf.kind, LeafKind::Bare | LeafKind::Omitted))
+            {
+                return true;
+            }
+        }
+        false
     }
 
     fn name(&self, id: ClaimId) -> String {

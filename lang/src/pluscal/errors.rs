@@ -10,6 +10,7 @@ pub(super) const LABEL: Code = Code("pluscal-label");
 pub(super) const NAME: Code = Code("pluscal-name");
 pub(super) const OPTION: Code = Code("pluscal-option");
 pub(super) const SYNTAX: Code = Code("pluscal-syntax");
+pub(super) const CHECKSUM: Code = Code("checksum-mismatch");
 pub(super) const STALE: Code = Code("stale-translation");
 
 /// The result of a pass that stops at its first error.

@@ -1,13 +1,14 @@
 //! Finds out whether a written translation still belongs to its algorithm.
 //!
-//! Invariant: nothing here affects any proof.
+//! A changed algorithm is `stale-translation`, with which no command succeeds. A checksum that differs although the
+//! translation says what the algorithm does, or because the user has edited the translation, is only a warning.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::checksum;
 use super::compare::{Normalized, Positions, normalize, written_units};
-use super::errors::STALE;
+use super::errors::{CHECKSUM, STALE};
 use super::lexer::{span_of, tokenize};
 use super::options::Options;
 use super::source::Source;
@@ -54,6 +55,12 @@ pub(super) fn warnings(source: &Source<'_>) -> Vec<Diagnostic> {
     let (span, label) =
         match fresh.value.map_or(Some(Difference::Other), |fresh| compare_steps(source, fresh)) {
             Some(Difference::Missing(span)) => (span, "not found in the translation"),
+            None if is_mismatch && !has_other_fairness => {
+                let message = format!("the PlusCal algorithm `{}` does not have its checksum", name.text);
+                let warning = Diagnostic::error(CHECKSUM, message, name.span, "its translation is the same");
+                warnings.push(warning.help("run `paxprove translate`").warning());
+                return warnings;
+            }
             _ if is_mismatch => (name.span, "does not match `chksum(pcal)` in the `BEGIN TRANSLATION` line"),
             Some(Difference::Other) if warnings.is_empty() => (name.span, "has a different translation"),
             // With a checksum, an option of the translator is the likelier cause.
@@ -75,7 +82,7 @@ pub(super) fn edit_warning(source: &Source<'_>) -> Option<Diagnostic> {
 
     let message = format!("the translation of `{}` was edited after it was generated", name.text);
     let label = "this checksum does not match the translation";
-    Some(Diagnostic::error(STALE, message, span_of(source.file, recorded), label).help(HELP).warning())
+    Some(Diagnostic::error(CHECKSUM, message, span_of(source.file, recorded), label).help(HELP).warning())
 }
 
 fn differs(source: &Source<'_>, recorded: &Range<usize>, checksum: u32) -> bool {

@@ -8,6 +8,9 @@
 //!
 //! Definitions are expanded by name, so two uses of one draw are independent. That includes the outcomes in
 //! which TLC has cached the value. A draw that cannot be bound in this way is unsupported.
+//!
+//! The model checker makes the draws of TLC itself. But `Guess` is no sample: every element gives a behavior. So for
+//! the model checker, each definition that guesses gets a copy that is true for some outcome.
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "most forms only pass the draws of their operands on")]
 
@@ -18,7 +21,7 @@ use indexmap::IndexMap;
 use super::Resolver;
 use super::prime::{free_locals, unsupported};
 use crate::ids::Id;
-use crate::resolved::{Binder, DefId, Expr, ExprKind, Level, LocalId, Name, Proof};
+use crate::resolved::{Binder, Def, DefId, Expr, ExprKind, Level, LocalId, Name, Proof};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
 use crate::typed::{FactKind, Quantifier, TemporalOp, Time};
@@ -45,14 +48,21 @@ struct Draws<'r, 'a> {
 }
 
 impl Resolver<'_> {
+    /// Fills in [`Module::guessing`](crate::resolved::Module::guessing).
+    pub(super) fn quantify_guesses(&mut self) {
+        let mut draws = Draws::new(self);
+        let is_named = |id: &DefId| {
+            let def = &draws.resolver.out.defs[*id];
+            draws.is_random[id.index()] && def.params.is_empty() && def.owner.is_none() && !def.recursive
+        };
+        for id in draws.resolver.out.defs.ids().filter(is_named).collect::<Vec<_>>() {
+            draws.guessing_copy(id);
+        }
+    }
+
     /// Replaces the draws that assumptions and theorems depend on.
     pub(super) fn quantify_draws(&mut self) {
-        let mut draws =
-            Draws { resolver: self, is_random: Vec::new(), assumed: BTreeMap::new(), n_expansions: 0 };
-        for id in draws.resolver.out.defs.ids() {
-            let is_random = draws.draw(id).is_some() || draws.has_draw(&draws.resolver.out.defs[id].body);
-            draws.is_random.push(is_random);
-        }
+        let mut draws = Draws::new(self);
         if !draws.is_random.contains(&true) {
             return;
         }
@@ -73,10 +83,41 @@ impl Resolver<'_> {
     }
 }
 
-impl Draws<'_, '_> {
+impl<'r, 'a> Draws<'r, 'a> {
+    fn new(resolver: &'r mut Resolver<'a>) -> Self {
+        let mut draws = Self { resolver, is_random: Vec::new(), assumed: BTreeMap::new(), n_expansions: 0 };
+        for id in draws.resolver.out.defs.ids() {
+            let is_random = draws.draw(id).is_some() || draws.has_draw(&draws.resolver.out.defs[id].body);
+            draws.is_random.push(is_random);
+        }
+        draws
+    }
+
+    /// The copy of a definition that is true for some outcome of its guesses.
+    fn guessing_copy(&mut self, id: DefId) -> DefId {
+        if let Some(copy) = self.resolver.out.guessing.get(&id) {
+            return *copy;
+        }
+        let def = self.resolver.out.defs[id].clone();
+        let body = with_stack_growth(|| self.formula(&def.body, Quantifier::Exists));
+        let copy = self.resolver.out.defs.push(Def { body, ..def });
+        self.resolver.out.guessing.insert(id, copy);
+        copy
+    }
+
+    /// Whether a `LET` names a guess that is used several times. All uses have one outcome, which an expansion loses.
+    fn is_shared_guess(&self, id: DefId) -> bool {
+        let defs = &self.resolver.out.defs;
+        let parts = defs.iter().take(self.is_random.len()).flat_map(|def| def.body.parts());
+        let mut uses = parts.filter(|part| matches!(part.kind, ExprKind::Apply(used, ..) if used == id));
+        self.resolver.is_model_checking() && defs[id].owner.is_some() && uses.nth(1).is_some()
+    }
+
     fn draw(&self, id: DefId) -> Option<Draw> {
         match self.resolver.out.defs[id].builtin.as_deref()? {
-            "TLC!RandomElement" | "Apalache!Guess" => Some(Draw::Element),
+            "Apalache!Guess" => Some(Draw::Element),
+            _ if self.resolver.is_model_checking() => None,
+            "TLC!RandomElement" => Some(Draw::Element),
             "Randomization!RandomSubset" => Some(Draw::Subset),
             "Randomization!RandomSetOfSubsets" => Some(Draw::SetOfSubsets),
             _ => None,
@@ -108,6 +149,9 @@ impl Draws<'_, '_> {
             K::ActionBox(action, subscript) if !self.has_draw(subscript) => {
                 K::ActionBox(self.formula(action, outcomes), subscript.clone())
             }
+            K::Temporal(..) if is_assumed && self.resolver.is_model_checking() => {
+                expr.kind.map_children(|it| self.formula(it, outcomes))
+            }
             // Fairness of the quantified action would assume more than the specification does.
             K::Temporal(TemporalOp::WeakFair | TemporalOp::StrongFair, _) if is_assumed => K::Bool(true),
             K::If(condition, then, otherwise) => {
@@ -126,11 +170,15 @@ impl Draws<'_, '_> {
                 let set = self.superset(set);
                 K::In(self.term(element, &mut drawn), self.term(&set, &mut drawn))
             }
-            K::Apply(id, args, _) if self.draw(*id).is_none() => {
+            K::Apply(id, args, time) if self.draw(*id).is_none() => {
                 let definition = &self.resolver.out.defs[*id];
                 if !is_assumed || definition.recursive || args.iter().any(|arg| self.has_draw(arg)) {
                     let body = self.expand(expr);
                     return with_stack_growth(|| self.formula(&body, outcomes));
+                }
+                if self.resolver.is_model_checking() {
+                    let copy = self.guessing_copy(*id);
+                    return Expr::new(K::Apply(copy, args.clone(), *time), expr.level, expr.span);
                 }
                 if !self.assumed.contains_key(id) {
                     let body = definition.body.clone();
@@ -168,7 +216,13 @@ impl Draws<'_, '_> {
                     // The operator's own `CHOOSE` stands for the unspecified result on an empty set.
                     Draw::Element => {
                         let chosen = self.resolver.make(K::Apply(*id, args, *time), span);
-                        K::Union(set, self.resolver.make(K::SetEnum(vec![chosen]), span))
+                        let chosen = self.resolver.make(K::SetEnum(vec![chosen]), span);
+                        if self.resolver.is_model_checking() {
+                            let empty = self.resolver.make(K::SetEnum(Vec::new()), span);
+                            K::If(self.resolver.make(K::Equal(set.clone(), empty), span), chosen, set)
+                        } else {
+                            K::Union(set, chosen)
+                        }
                     }
                     Draw::Subset => K::Powerset(set),
                     Draw::SetOfSubsets => K::Powerset(self.resolver.make(K::Powerset(set), span)),
@@ -254,6 +308,8 @@ impl Draws<'_, '_> {
         self.n_expansions += 1;
         if definition.recursive {
             return refuse("in a recursive definition or its arguments", call.span);
+        } else if self.is_shared_guess(*id) {
+            return refuse("that a `LET` shares among several uses", call.span);
         } else if self.n_expansions > MAX_EXPANSIONS {
             return refuse("that is reached in so many ways", call.span);
         }

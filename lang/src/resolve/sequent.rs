@@ -1,10 +1,8 @@
 //! Resolves the statement of a theorem or step: `ASSUME NEW x \in S, P PROVE Q` becomes `\A x \in S : P => Q`.
 //!
 //! A declared operator becomes a new constant, so a proof holds for all its meanings. That moves its quantifier to
-//! the front of the statement, and the result must still imply the statement as it is written:
-//! - In the statement itself, the quantifier only passes other universal ones and premises.
-//! - In a premise, one meaning takes the place of all. The premise becomes weaker, and so the statement stronger.
-//! - In a premise of a premise, the quantifier would pass existential ones, so the declaration is unsupported.
+//! the front of the statement. In the statement itself, it only passes other universal quantifiers and premises, so
+//! the meaning is the same. Moving it out of a premise would change the meaning, so there it is unsupported.
 
 use super::prime::unsupported;
 use super::scope::Meaning;
@@ -12,9 +10,6 @@ use super::{Resolver, name};
 use crate::ast;
 use crate::resolved::{Binder, Constant, Expr, ExprKind, Level, LocalId};
 use crate::typed::{ConstantId, Quantifier, Time};
-
-/// The number of sequents that may enclose one that declares an operator.
-const MAX_OPERATOR_DEPTH: usize = 1;
 
 /// A statement, as one formula and in parts.
 pub(super) struct Sequent {
@@ -130,7 +125,7 @@ impl<'a> Resolver<'a> {
             }
         };
 
-        let may_move = depth <= MAX_OPERATOR_DEPTH;
+        let may_move = depth == 0;
         let is_proved_here = self.is_elaborating() || (self.is_root() && self.has_facts());
         if level == "CONSTANT" && arity > 0 && may_move && is_proved_here {
             let id = self.out.constants.push(Constant { name: name(declared), arity });
@@ -147,7 +142,7 @@ impl<'a> Resolver<'a> {
         if arity > 0 || !(level == "CONSTANT" || (level == "STATE" && !self.is_elaborating())) {
             // The premise keeps the declaration from being silently ignored.
             self.bind(declared, Meaning::Broken);
-            let place = if may_move { "" } else { " in a premise of a premise" };
+            let place = if may_move { "" } else { " in a premise" };
             let construct = format!("`NEW {level} {}`{place}", declared.text);
             return Some(Layer::Premises(vec![unsupported(
                 construct,

@@ -4,7 +4,7 @@ use std::fs::{self, File, Metadata, Permissions};
 use std::io;
 use std::os::fd::{AsFd as _, OwnedFd};
 pub(crate) use std::os::unix::fs::symlink as link_program;
-use std::os::unix::fs::{FileExt as _, MetadataExt as _, PermissionsExt as _, fchown};
+use std::os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::Path;
 
 use nix::errno::Errno;
@@ -39,6 +39,32 @@ pub(crate) fn standard_streams() -> [io::Result<OwnedFd>; 2] {
 
 pub(crate) fn default_permissions() -> Permissions {
     Permissions::from_mode(0o666)
+}
+
+pub(crate) fn create_private_folder(folder: &Path) -> io::Result<()> {
+    const PRIVATE: u32 = 0o700;
+    fs::DirBuilder::new().recursive(true).mode(PRIVATE).create(folder)?;
+    fs::set_permissions(folder, Permissions::from_mode(PRIVATE))
+}
+
+#[cfg(target_os = "linux")]
+pub(crate) fn unnamed_file(folder: &Path, permissions: &Permissions) -> io::Result<File> {
+    use std::os::unix::fs::OpenOptionsExt as _;
+    let flags = nix::fcntl::OFlag::O_TMPFILE.bits();
+    let file = File::options().write(true).mode(permissions.mode()).custom_flags(flags).open(folder)?;
+    // Without `/proc`, it could never get a name.
+    fs::metadata(path_of(&file)).map(|_| file)
+}
+
+#[cfg(target_os = "linux")]
+pub(crate) fn name_file(file: &File, path: &Path) -> io::Result<()> {
+    use nix::fcntl::{AT_FDCWD, AtFlags};
+    Ok(nix::unistd::linkat(AT_FDCWD, &path_of(file), AT_FDCWD, path, AtFlags::AT_SYMLINK_FOLLOW)?)
+}
+
+#[cfg(target_os = "linux")]
+fn path_of(file: &File) -> std::path::PathBuf {
+    format!("/proc/self/fd/{}", std::os::fd::AsRawFd::as_raw_fd(file)).into()
 }
 
 pub(crate) fn copy_owner(from: &Metadata, to: &File) {

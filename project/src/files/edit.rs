@@ -31,7 +31,12 @@ impl SourceEdit<'_> {
 
     /// Changes the file after making a backup, and returns the path of that.
     pub fn save_with_backup(self) -> Result<PathBuf> {
-        self.save_after(|bytes| write_backup(self.path, bytes))
+        self.save_after(|bytes| write_backup(self.path, &self.path.with_added_extension("orig"), bytes))
+    }
+
+    /// Changes the file after copying it to the first unused name of `copy`, `copy2`, and so on. Returns that name.
+    pub fn save_with_new_copy(self, copy: &Path) -> Result<PathBuf> {
+        self.save_after(|bytes| write_backup(self.path, copy, bytes))
     }
 
     /// Changes the file after copying it to `copy`, which is replaced.
@@ -93,10 +98,10 @@ fn apply(edit: SourceEdit<'_>, bytes: &[u8]) -> Option<Vec<u8>> {
     Some(new)
 }
 
-/// Writes a backup under the first unused name of `FILE.orig`, `FILE.orig2`, and so on.
-fn write_backup(file: &Path, bytes: &[u8]) -> Result<PathBuf> {
+/// Writes a backup under the first unused name of `first`, `first2`, and so on.
+fn write_backup(file: &Path, first: &Path, bytes: &[u8]) -> Result<PathBuf> {
     for number in std::iter::once(String::new()).chain((2..u32::MAX).map(|it| it.to_string())) {
-        let path = PathBuf::from(format!("{}.orig{number}", file.display()));
+        let path = PathBuf::from(format!("{}{number}", first.display()));
         let written = write_copy(file, &path, WriteMode::Create, bytes);
 
         if !written.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {

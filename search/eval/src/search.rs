@@ -30,7 +30,7 @@ use crate::value::State;
 pub use breadth::search;
 pub use checker::Limit;
 pub use confirm::{Confirmation, check_trace, confirm_trace, confirm_trace_until};
-pub use predicates::{conjuncts, default_predicates};
+pub use predicates::{conjuncts, default_predicates, is_checked};
 pub use swarm::Swarm;
 pub use visited::Visited;
 

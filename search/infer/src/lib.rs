@@ -41,7 +41,3 @@ pub use protocol::{Demand, Protocol, distinctness_assumption, is_type_constraint
 pub use session::{EXAMPLE_PREFIX, Options, Problem, Request, SearchEnd, Session, Storage};
 pub use typing::{ProposedType, TypeFormula, type_parts};
 pub use vocabulary::sums::{SUM_NAME, sum_definition};
-
-/// The argument of the engine's `Session::with_learner`, which ignores it.
-#[deprecated(since = "0.2.0", note = "every session infers invariants; remove the call of `with_learner`")]
-pub fn learn() {}

@@ -8,5 +8,5 @@ THEOREM T == TRUE
 
 The nested theorem is not checked.
 run: confirm Inner.tla --certificate Inner.certificate
-exit: 0
+exit: 3
 says: warning[inner-theorem]

@@ -5,5 +5,5 @@ THEOREM T == TRUE
 
 Even the shortest report names what the certificate assumes.
 run: confirm Quiet.tla --certificate Quiet.certificate -q
-exit: 0
+exit: 3
 says: assuming `ASSUME P`

@@ -166,6 +166,13 @@ impl<'m> Evaluator<'m> {
 
     /// `CHOOSE x : p`
     fn choose(&mut self, binder: &Binder, body: &Expr, at: Moment) -> EvalResult<Value> {
+        // The only member may be an infinite set, which no value can hold.
+        if let (Some(ExprKind::SetEnum(members)), ExprKind::Bool(true), None) =
+            (binder.domain.as_ref().map(|it| &it.kind), &body.kind, binder.arity)
+            && let [only] = &members[..]
+        {
+            return self.value(only, at);
+        }
         let (mut items, are_all) = match self.candidates(binder.local, body, at) {
             Some(found) => (found?, true),
             None => self.range(binder, at)?,

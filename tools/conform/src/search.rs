@@ -6,7 +6,7 @@
 //! that leaves nothing open needs one level. The window is bounded, and dropping a level with work is a
 //! [`Gap`].
 //!
-//! A state that violates an invariant is *set aside*, since another behavior may fit the log and violate
+//! A state that violates an invariant, or whose step violates a property, is *set aside*, since another behavior may fit the log and violate
 //! none. Only when no other work is left is the search resumed from such a state, to see whether it fits the
 //! last line. If so, the search *commits* to that behavior, and follows it to find the other invariants that
 //! it violates.
@@ -155,8 +155,8 @@ struct Level<'a> {
     n_tried: usize,
     /// The positions of the states whose unlogged steps are not explored.
     unexpanded: VecDeque<usize>,
-    /// The states that violate an invariant, each with the step that reached it.
-    set_aside: Vec<(State, Step)>,
+    /// The steps that violate something, each with the states before and after it.
+    set_aside: Vec<([State; 2], Step)>,
 }
 
 /// A step from a state of a level.
@@ -170,7 +170,7 @@ enum Step {
 
 /// The state that was set aside from which the search has resumed.
 struct Resumed {
-    state: State,
+    states: [State; 2],
     step: Step,
     line: Option<Line>,
     /// Why the search for a behavior without a violation was incomplete.
@@ -236,7 +236,7 @@ impl<'a> Search<'a> {
             } else if level.n_tried < level.states.len() {
                 self.try_line()
             } else if level.has_work() {
-                self.expand().map(|()| IndexSet::new())
+                self.expand().map(|()| Default::default())
             } else if self.cursor > 0 {
                 self.cursor -= 1;
                 continue;
@@ -246,7 +246,7 @@ impl<'a> Search<'a> {
                 return Ok(self.fail());
             };
 
-            match fitting.and_then(|found| self.screen(found, Step::Logged)) {
+            match fitting.and_then(|(before, found)| self.screen(&before, found, Step::Logged)) {
                 Ok(found) if found.is_empty() => {}
                 Ok(found) => {
                     if self.cursor + 1 == self.window.len() && !self.read_next_line()? {
@@ -265,21 +265,26 @@ impl<'a> Search<'a> {
     }
 
     /// Of the states after a step from the current level, sets aside those that violate an invariant.
-    fn screen(&mut self, found: IndexSet<State>, step: Step) -> Result<IndexSet<State>, Limit> {
+    fn screen(
+        &mut self,
+        before: &State,
+        found: IndexSet<State>,
+        step: Step,
+    ) -> Result<IndexSet<State>, Limit> {
         let is_last_line = matches!(step, Step::Logged) && self.cursor + 1 == self.window.len();
         if let Some(resumed) = self.resumed.take_if(|_| is_last_line && !found.is_empty()) {
             self.commit(resumed)?;
         }
-        if self.resumed.is_some() || self.program.invariants.is_empty() {
+        if self.resumed.is_some() || self.monitor.is_idle() {
             return Ok(found);
         }
 
         let mut kept = IndexSet::new();
         for state in found {
-            if self.monitor.violated(&mut self.evaluator, &state)?.is_empty() {
+            if self.monitor.violated(&mut self.evaluator, [before, &state])?.is_empty() {
                 kept.insert(state);
             } else {
-                self.window[self.cursor].set_aside.push((state, step));
+                self.window[self.cursor].set_aside.push(([before.clone(), state], step));
                 self.held.states += 1;
                 self.n_states += 1;
             }
@@ -287,31 +292,33 @@ impl<'a> Search<'a> {
         Ok(kept)
     }
 
-    /// Goes on from the last state that was set aside, if there is one. Returns it if it comes after the
-    /// line.
-    fn resume(&mut self) -> Option<IndexSet<State>> {
+    /// Goes on from the last state that was set aside, if there is one. Returns it, after the state before it,
+    /// if it comes after the line.
+    fn resume(&mut self) -> Option<(State, IndexSet<State>)> {
         self.cursor = self.window.iter().rposition(|level| !level.set_aside.is_empty())?;
         let level = &mut self.window[self.cursor];
-        let (state, step) = level.set_aside.pop()?;
+        let ([before, state], step) = level.set_aside.pop()?;
         self.held.states -= 1;
 
         // If the line determines the state, then no behavior that was missed avoids it.
-        let is_determined = matches!(step, Step::Logged) && level.entry.is_complete(self.program.n_variables);
+        let is_determined = matches!(step, Step::Logged)
+            && level.entry.is_complete(self.program.n_variables)
+            && self.program.action_properties.is_empty();
         let gap = self.resumed.take().map_or_else(|| self.gap.clone(), |earlier| earlier.gap);
         let (line, gap) = (level.entry.line.clone(), gap.filter(|_| !is_determined));
-        self.resumed = Some(Resumed { state: state.clone(), step, line, gap });
+        self.resumed = Some(Resumed { states: [before.clone(), state.clone()], step, line, gap });
 
         let found = IndexSet::from([state]);
-        let Step::Unlogged(n_unlogged) = step else { return Some(found) };
+        let Step::Unlogged(n_unlogged) = step else { return Some((before, found)) };
         self.add_states(found, n_unlogged);
-        Some(IndexSet::new())
+        Some(Default::default())
     }
 
     /// Reports the violations in a state from which the last line was found to fit, and keeps only that
     /// behavior.
-    fn commit(&mut self, Resumed { state, step, line, gap }: Resumed) -> Result<(), Limit> {
+    fn commit(&mut self, Resumed { states: [before, state], step, line, gap }: Resumed) -> Result<(), Limit> {
         let is_unlogged = matches!(step, Step::Unlogged(_));
-        self.monitor.record(&mut self.evaluator, &state, line.as_ref(), is_unlogged)?;
+        self.monitor.record(&mut self.evaluator, [&before, &state], line.as_ref(), is_unlogged)?;
         self.drop_alternatives();
 
         let Entry { line, is_initial, .. } = &self.window[self.cursor].entry;
@@ -333,11 +340,15 @@ impl<'a> Search<'a> {
         (self.options.stop)().or(is_lost.then_some(Limit::States))
     }
 
-    /// The successors of the next state of the current level that fit its line.
-    fn try_line(&mut self) -> Result<IndexSet<State>, Limit> {
+    /// The next state of the current level, and its successors that fit the line.
+    fn try_line(&mut self) -> Result<(State, IndexSet<State>), Limit> {
         let position = self.window[self.cursor].n_tried;
         self.window[self.cursor].n_tried += 1;
-        self.successors(self.cursor, position, true, None)
+        Ok((self.state_at(position), self.successors(self.cursor, position, true, None)?))
+    }
+
+    fn state_at(&self, position: usize) -> State {
+        self.window[self.cursor].states.get_index(position).expect("the level has this state").0.clone()
     }
 
     /// Adds the states after an unlogged step from the next state of the current level.
@@ -347,7 +358,7 @@ impl<'a> Search<'a> {
         let n_unlogged = level.states[position];
         if n_unlogged < self.options.max_unlogged {
             let found = self.successors(self.cursor, position, false, None)?;
-            let found = self.screen(found, Step::Unlogged(n_unlogged + 1))?;
+            let found = self.screen(&self.state_at(position), found, Step::Unlogged(n_unlogged + 1))?;
             self.add_states(found, n_unlogged + 1);
         } else if self.gap.is_none() {
             // The bound hides nothing if the steps beyond it lead to no new state.
@@ -483,9 +494,9 @@ impl<'a> Search<'a> {
     }
 
     fn collect_garbage(&mut self) {
-        let set_aside = self.window.iter().flat_map(|level| &level.set_aside).map(|it| &it.0);
+        let set_aside = self.window.iter().flat_map(|level| &level.set_aside).flat_map(|it| &it.0);
         let states = self.window.iter().flat_map(|level| level.states.keys());
-        let states = states.chain(set_aside).chain(self.resumed.iter().map(|it| &it.state));
+        let states = states.chain(set_aside).chain(self.resumed.iter().flat_map(|it| &it.states));
         let mut roots: Vec<Handle> = states.flat_map(|state| state.iter().copied()).collect();
         self.evaluator.collect_garbage(&mut roots);
 
@@ -496,8 +507,9 @@ impl<'a> Search<'a> {
             level.states =
                 level.states.iter().map(|(state, n_unlogged)| (relocate(state), *n_unlogged)).collect();
         }
-        let set_aside = self.window.iter_mut().flat_map(|level| &mut level.set_aside).map(|it| &mut it.0);
-        for state in set_aside.chain(self.resumed.iter_mut().map(|it| &mut it.state)) {
+        let set_aside =
+            self.window.iter_mut().flat_map(|level| &mut level.set_aside).flat_map(|it| &mut it.0);
+        for state in set_aside.chain(self.resumed.iter_mut().flat_map(|it| &mut it.states)) {
             *state = relocate(state);
         }
         self.held.value_bytes = self.evaluator.n_bytes();

@@ -200,6 +200,7 @@ fn write_findings(out: &mut String, findings: &[Finding], n_notes: usize) {
 fn kind_text(kind: Kind) -> &'static str {
     match kind {
         Kind::Inconsistent => "cost of",
+        Kind::Statement => "changed:",
         Kind::Scope => "scope of",
         Kind::Gone => "missing:",
         Kind::Unconfirmed => "not confirmed:",

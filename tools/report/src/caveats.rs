@@ -132,7 +132,7 @@ fn misleading_warnings(run: &Run) -> Vec<String> {
 
     let mut out = Vec::new();
     for code in
-        ["deadlock", "stale-translation", "java-override", "initial-claim", "impossible-string", "vacuous"]
+        ["deadlock", "checksum-mismatch", "java-override", "initial-claim", "impossible-string", "vacuous"]
     {
         if let [first, others @ ..] = &with_code(code)[..] {
             let more =

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use crate::assumptions::{AssumedSort, assumed_sorts};
 use crate::caveats;
-use crate::conclusion::Conclusion;
+use crate::conclusion::{Clause, Conclusion};
 use crate::counterexample::brief::{step_lines, trace_lines};
 use crate::counterexample::cut;
 use crate::json::SCHEMA_VERSION;
@@ -383,5 +383,7 @@ fn conclusion(judgment: &Judgment) -> Conclusion {
     let counts: Vec<String> =
         counts.iter().filter(|(_, n)| **n > 0).map(|(label, n)| format!("{n} {label}")).collect();
     let verdict = if status == ExitStatus::Refuted { "FALSE" } else { "NOT PROVED" };
-    Conclusion::new(format!("{verdict}: of {all}, {}", counts.join(", "))).and(caveats::clauses(run, status))
+    Conclusion::new(format!("{verdict}: of {all}, {}", counts.join(", ")))
+        .and(run.omission().map(Clause::Detail))
+        .and(caveats::clauses(run, status))
 }

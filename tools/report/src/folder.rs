@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use engine::driver::{Run, exit};
 use engine::exit::ExitStatus;
+use engine::folder::Skipped;
 use engine::verdict::TheoremStatus;
 use engine::wording::counted;
 use indexmap::IndexMap;
@@ -61,8 +62,10 @@ impl Row {
         });
 
         // A model with nothing to prove has passed if all of its states are checked.
-        let is_checked =
-            run.model.as_ref().is_some_and(|it| it.check.end == engine::model::CheckEnd::Complete);
+        let is_checked = run
+            .model
+            .as_ref()
+            .is_some_and(|it| it.check.end == engine::model::CheckEnd::Complete && it.check.n_states > 0);
         let has_passed = is_expected || (status == ExitStatus::NothingSelected && is_checked);
         Self {
             name,
@@ -118,8 +121,17 @@ pub fn render_table(rows: &[Row]) -> String {
     out
 }
 
+/// A line for each file or folder that got no run.
+pub fn render_skipped(skipped: &[Skipped]) -> String {
+    let mut out = String::new();
+    for Skipped { path, reason } in skipped {
+        let _ = writeln!(out, "skipped: `{}`: {reason}", path.trim_prefix(".").display());
+    }
+    out
+}
+
 /// The last line.
-pub fn summary(rows: &[Row]) -> String {
+pub fn summary(rows: &[Row], n_skipped: usize) -> String {
     if rows.is_empty() {
         return "NOTHING CHECKED: no configuration and no module with a theorem was found\n".to_owned();
     }
@@ -130,6 +142,7 @@ pub fn summary(rows: &[Row]) -> String {
     }
     counts.insert("with warnings", rows.iter().filter(|row| row.has_warnings).count());
     counts.insert("with checks not run", rows.iter().filter(|row| row.has_checks_not_run).count());
+    counts.insert("skipped", n_skipped);
     counts.retain(|_, n| *n > 0);
 
     let counts: Vec<String> = counts.iter().map(|(result, n)| format!("{result}: {n}")).collect();

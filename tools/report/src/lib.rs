@@ -122,6 +122,7 @@ impl Request {
             is_strict,
             may_infer,
             allows_dead_actions,
+            allows_deadlock,
         } = &self.options;
         if let Some(rlimit) = rlimit {
             let _ = write!(command, " --rlimit {rlimit}");
@@ -130,6 +131,7 @@ impl Request {
             (" --strict", *is_strict),
             (" --no-infer", !may_infer),
             (" --allow dead-action", *allows_dead_actions),
+            (" --allow deadlock", *allows_deadlock),
         ];
         command.extend(flags.iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| *flag));
         let usual = Options::default();

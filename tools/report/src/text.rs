@@ -25,6 +25,7 @@ use indexmap::{IndexMap, IndexSet};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::ids::Id;
 use lang::pluscal::Origins;
+use lang::print::on_one_line;
 use lang::source::SourceMap;
 use lang::typed::{FactKind, Inherited};
 use vcgen::decompose::Decomposition;
@@ -180,6 +181,21 @@ fn verdict_with_scope(run: &Run, status: ExitStatus) -> Conclusion {
     }
     if status == ExitStatus::Proved {
         return proved_conclusion(of_proof, run);
+    }
+    let has_no_failure =
+        run.proof.as_ref().is_some_and(|it| it.verdicts.exit() <= ExitStatus::NothingSelected)
+            && run.model.as_ref().is_none_or(|outcome| outcome.status == ExitStatus::Proved)
+            && !run.front.has_errors();
+    let theorems = own_theorems(run);
+    let n_proved = theorems.iter().filter(|(_, it)| it.status == TheoremStatus::Proved).count();
+    let proved = format!("{n_proved} of {} proved", counted(theorems.len(), "theorem"));
+    let proved = run.proof.as_ref().map(|_| Clause::Brief(proved));
+    let is_refuted = run.proof.as_ref().is_some_and(|it| it.verdicts.exit() >= ExitStatus::Refuted);
+    if let Some(deadlock) = run.deadlock().filter(|_| status == ExitStatus::Refuted && !is_refuted) {
+        return Conclusion::new(format!("VIOLATED: {}", deadlock.message)).and(proved);
+    }
+    if let Some(omission) = run.omission().filter(|_| has_no_failure) {
+        return Conclusion::new(format!("NOT PROVED: {omission}")).and(proved);
     }
 
     let Some(outcome) = &run.model else { return Conclusion::new(of_proof) };
@@ -740,7 +756,7 @@ fn to_codespan(diagnostic: &Diagnostic) -> codespan::Diagnostic<usize> {
     };
     let label = |style, label: &lang::diag::Label| {
         let range = label.span.start as usize..label.span.end as usize;
-        codespan::Label::new(style, label.span.file.index(), range).with_message(label.message.clone())
+        codespan::Label::new(style, label.span.file.index(), range).with_message(on_one_line(&label.message))
     };
     let mut labels = vec![label(codespan::LabelStyle::Primary, &diagnostic.primary)];
     labels.extend(diagnostic.secondary.iter().map(|it| label(codespan::LabelStyle::Secondary, it)));
@@ -748,7 +764,7 @@ fn to_codespan(diagnostic: &Diagnostic) -> codespan::Diagnostic<usize> {
     notes.extend(diagnostic.help.iter().map(|help| format!("help: {help}")));
     codespan::Diagnostic::new(severity)
         .with_code(diagnostic.code.0)
-        .with_message(&diagnostic.message)
+        .with_message(on_one_line(&diagnostic.message))
         .with_labels(labels)
         .with_notes(notes)
 }

@@ -87,6 +87,7 @@ impl DocumentLoader<'_> {
             for extension in ["pax", "tla"] {
                 let path = folder.join(format!("{module}.{extension}"));
                 if let Some(document) = self.documents.open.get(&path) {
+                    engine::texts::ensure_single_file(&path)?;
                     return Ok(Some(Text::new(&path.to_string_lossy(), &document.text)));
                 }
             }

@@ -16,7 +16,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail};
 use engine::cache::entry::Entry;
 use engine::cache::folder::{MAX_BYTES, VERSION};
-use engine::cache::{Cache, SharedCache, SharedMode};
+use engine::cache::{SharedCache, SharedMode};
 use futures_util::stream::{self, StreamExt};
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
@@ -31,19 +31,6 @@ use tokio::time::{Instant, timeout, timeout_at};
 const MAX_CONCURRENT: usize = 32;
 /// The number of failures after which no more requests are made.
 const MAX_FAILURES: usize = 3;
-
-/// Gives [`Cache`] its method of release 0.1.0. The engine cannot depend on this crate.
-pub trait OpenShared: Sized {
-    /// Opens the shared cache at `url` and adds it.
-    #[deprecated(since = "0.2.0", note = "use `with_shared(Box::new(Shared::open(url, mode)?))`")]
-    fn open_shared(self, url: &str, mode: SharedMode) -> Result<Self>;
-}
-
-impl OpenShared for Cache {
-    fn open_shared(self, url: &str, mode: SharedMode) -> Result<Self> {
-        Ok(self.with_shared(Box::new(Shared::open(url, mode)?)))
-    }
-}
 
 /// The timeouts for a shared cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,5 @@
-//! Baselines: a file next to a module that records how each obligation is proved and at which cost, so that a
-//! change in either is noticed.
+//! Baselines: a file next to a module that records what each theorem says, and how each obligation is proved and at
+//! which cost, so that a change in these is noticed.
 //!
 //! ```text
 //! run ─observe→ baseline ─print→ file
@@ -16,9 +16,11 @@ pub mod compare;
 pub mod file;
 mod matching;
 pub mod requirements;
+pub mod statements;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use engine::assumptions::added_assumptions;
 use engine::attempt::Solving;
 use engine::cache::entry::is_deterministic;
 use engine::driver::needed;
@@ -49,6 +51,8 @@ pub struct Baseline {
     pub rlimit: Option<u32>,
     /// The file name of the TLC configuration, if there is one.
     pub configuration: Option<String>,
+    /// The digests of the assumptions and constant definitions. Baselines of earlier releases have none.
+    pub context: Option<statements::Context>,
     /// The invariants and liveness arguments that the search has found.
     pub proof: StoredProof,
     /// The theorems that have obligations, in proof tree order, and the auxiliary lemmas outside them.
@@ -65,6 +69,10 @@ pub struct Theorem {
     /// Whether this is an auxiliary lemma rather than a theorem, such as the termination of a recursive
     /// operator.
     pub is_helper: bool,
+    /// The digest of its statement. Baselines of earlier releases have none.
+    pub statement: Option<String>,
+    /// The assumptions that its proof adds to those of the module.
+    pub added_assumptions: BTreeSet<String>,
     /// Its scope, if it is proved. Baselines of earlier releases have none.
     pub scope: Option<Scope>,
     /// Whether the kernel confirms it within its default budget; `None` if the kernel was not asked.
@@ -199,9 +207,13 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
         }
     }
 
-    let scopes = Scopes::of(run)?;
+    let (scopes, (context, mut statements)) = (Scopes::of(run)?, statements::digests(&run.front));
     for theorem in theorems.iter_mut().filter(|it| !it.is_helper) {
         let plan = tree.theorems.iter().find(|plan| plan.name == theorem.name);
+        let added = added_assumptions(run).filter(|it| !it.is_type_premise());
+        let added = added.filter(|it| plan.is_some_and(|plan| it.theorems.contains(&plan.fact)));
+        theorem.added_assumptions = added.map(|it| it.statement.clone()).collect();
+        theorem.statement = statements.remove(&theorem.name);
         theorem.scope = plan.and_then(|plan| scopes.of_theorem(plan.fact));
         let mut results = proof.kernel.iter().flat_map(|kernel| &kernel.theorems);
         theorem.is_confirmed = results.find(|it| it.name == theorem.name).map(|it| it.outcome.is_ok());
@@ -212,6 +224,7 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
         encoding: ENCODING.to_owned(),
         rlimit: solving.rlimit,
         configuration: configuration_name(run),
+        context: Some(context),
         proof: proof.stored.clone(),
         theorems,
     };

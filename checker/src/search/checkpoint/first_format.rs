@@ -40,14 +40,6 @@ fn widen(parent: &mut usize) {
     }
 }
 
-/// The model values and then the strings of the search that wrote this stream.
-///
-/// The standard modules have gained strings since. A model that resumes the search must have the old ones first in
-/// its [`string_order`](crate::Settings::string_order), so that they keep their ids.
-pub fn symbols_of_first_format(input: &mut dyn Read) -> io::Result<Vec<String>> {
-    Ok(read_value::<FirstHeader>(input)?.symbols)
-}
-
 impl Search<'_> {
     pub(super) fn restore_first_format(&mut self, header: &[u8], input: &mut dyn Read) -> io::Result<()> {
         let FirstHeader { symbols, n_states, mut totals, graph, parcels, witnessed, registers, bounded } =

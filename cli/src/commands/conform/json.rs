@@ -37,7 +37,7 @@ pub(crate) struct Report<'a> {
     problem: Option<&'a str>,
     /// An option, or a change to the log, that may help to read it.
     help: Option<&'a str>,
-    /// The invariants that a behavior which fits the log violates, in the order of the log.
+    /// The invariants and properties that a behavior which fits the log violates, in the order of the log.
     violated_invariants: Vec<ViolatedInvariant<'a>>,
     /// Names of invariants that could not be evaluated in some state.
     unsettled_invariants: &'a [String],
@@ -95,6 +95,7 @@ pub(super) fn render(validation: &Validation<'_>) -> serde_json::Result<String> 
     let (mut line, mut mismatch, mut problem) = (None, None, None);
     let verdict = match report.map(|report| &report.outcome) {
         None => "invalid-specification",
+        Some(Outcome::Accepted) if validation.omission().is_some() => "undecided",
         Some(Outcome::Accepted) => "accepted",
         Some(Outcome::Violated) => {
             line = violations.first().and_then(|first| first.line.as_ref());
@@ -134,7 +135,7 @@ pub(super) fn render(validation: &Validation<'_>) -> serde_json::Result<String> 
         violated_invariants: violated.collect(),
         unsettled_invariants: report.map_or(&[], |report| &report.unevaluated_invariants),
         diagnostics: diagnostics.iter().map(|found| json::message(sources, found)).collect(),
-        unsettled_assumptions: &validation.unevaluated_assumptions,
+        unsettled_assumptions: &validation.unchecked.assumptions,
         peak_memory_kb: peak_memory().process_kb,
         exit_code: validation.status().code(),
         wall_ms: validation.time.as_millis(),

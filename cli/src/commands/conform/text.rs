@@ -2,13 +2,14 @@
 
 use std::fmt::Write as _;
 
-use checker::Limit;
+use checker::{Limit, ViolationKind};
 use conform::{Failure, Gap, Line, Outcome, Position, Report, Violation};
 use engine::wording::{grouped, listed};
 use lang::diag::{Code, Diagnostic};
+use lang::print::on_one_line;
 use report::text::{Style, render_diagnostics};
 
-use super::{Validation, max_unlogged};
+use super::{Unchecked, Validation, max_unlogged};
 
 /// An invalid line has no span, since logs are not kept in memory.
 const INVALID_LOG: Code = Code("invalid-log");
@@ -22,25 +23,26 @@ pub(super) fn render(validation: &Validation<'_>, style: Style) -> String {
             loaded.configuration.as_ref().map(|found| format!(", configuration {}", found.name));
         let (file, module) = (validation.file(), &loaded.root.name.text);
         let _ = writeln!(out, "{file}: module {module}{}", configuration.unwrap_or_default());
-        for name in &validation.unevaluated_assumptions {
+        for name in &validation.unchecked.assumptions {
             let _ = writeln!(out, "  the assumption `{name}` could not be evaluated");
         }
         let _ = write!(out, "\n{diagnostics}");
         if let Outcome::Invalid(invalid) = &report.outcome {
             let place = place(validation, &invalid.line);
-            let _ = writeln!(out, "error[{}]: {place}: {}", INVALID_LOG.0, invalid.problem.message);
+            let _ =
+                writeln!(out, "error[{}]: {place}: {}", INVALID_LOG.0, on_one_line(&invalid.problem.message));
             if !invalid.line.text.is_empty() {
                 let _ = writeln!(out, "  = the line: {}", invalid.line.text);
             }
             if let Some(help) = &invalid.problem.help {
-                let _ = writeln!(out, "  = help: {help}");
+                let _ = writeln!(out, "  = help: {}", on_one_line(help));
             }
             out.push('\n');
         }
         let (states, seconds) = (plural(report.n_states, "state"), validation.time.as_secs_f64());
         let _ = writeln!(out, "{states} visited; {seconds:.1} s");
     }
-    let _ = writeln!(out, "{}{}", verdict(validation, report), caveats(report));
+    let _ = writeln!(out, "{}{}", verdict(validation, report), caveats(validation, report));
     out
 }
 
@@ -50,6 +52,9 @@ fn verdict(validation: &Validation<'_>, report: &Report) -> String {
     let violated = violated.collect::<Vec<_>>().join(", ");
 
     match &report.outcome {
+        Outcome::Accepted if let Some(omission) = validation.omission() => {
+            format!("UNDECIDED: the log of {steps} fits, but {omission}")
+        }
         Outcome::Accepted => format!("ACCEPTED: the log of {steps} is a behavior of the specification"),
         Outcome::Violated => format!("REJECTED: the log violates {violated}"),
         Outcome::Empty => "NOTHING CHECKED: the log is empty".to_owned(),
@@ -65,13 +70,23 @@ fn verdict(validation: &Validation<'_>, report: &Report) -> String {
 }
 
 /// What the verdict alone would hide.
-fn caveats(report: &Report) -> String {
+fn caveats(validation: &Validation<'_>, report: &Report) -> String {
     let mut out = String::new();
     if report.n_skipped > 0 {
         let _ = write!(out, "; {} skipped", plural(report.n_skipped, "line"));
     }
-    if !report.unevaluated_invariants.is_empty() {
-        let _ = write!(out, "; {} could not be evaluated", listed(&report.unevaluated_invariants));
+    let Unchecked { assumptions, liveness, .. } = &validation.unchecked;
+    let is_accepted = matches!(report.outcome, Outcome::Accepted);
+    let unevaluated = if is_accepted { assumptions } else { &report.unevaluated_invariants };
+    if !unevaluated.is_empty() {
+        let _ = write!(out, "; {} could not be evaluated", listed(unevaluated));
+    }
+    if is_accepted && !liveness.is_empty() {
+        let _ = write!(
+            out,
+            "; no log shows the liveness of {}",
+            listed(&Vec::from_iter(liveness.iter().cloned()))
+        );
     }
     out
 }
@@ -95,8 +110,9 @@ pub(super) fn diagnostics(validation: &Validation<'_>) -> Vec<Diagnostic> {
 }
 
 fn describe_violation(validation: &Validation<'_>, violation: &Violation) -> Diagnostic {
-    let Violation { name, line, conjunct, .. } = violation;
-    let message = format!("invariant `{name}` is violated {}", moment(validation, violation));
+    let Violation { name, kind, line, conjunct, .. } = violation;
+    let kind = if *kind == ViolationKind::Invariant { "invariant" } else { "property" };
+    let message = format!("{kind} `{name}` is violated {}", moment(validation, violation));
     let mut error = Diagnostic::error(Code("trace-violation"), message, conjunct.span, &conjunct.reason);
 
     error.notes.extend(line.iter().map(|line| format!("the line: {}", line.text)));

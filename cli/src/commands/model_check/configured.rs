@@ -12,6 +12,7 @@ use engine::model_check::{Prepared, prepare};
 use engine::module_files::ModuleFiles;
 use eval::instance::{EnumeratedInstance, Instance};
 use eval::show::Names;
+use indexmap::IndexSet;
 use lang::ast::{Name, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::diag::Diagnostic;
@@ -68,7 +69,7 @@ pub(super) fn check(
         _ => None,
     };
 
-    let checked = match sorted {
+    let mut checked = match sorted {
         Some((front, instance, names)) if args.unroll.is_some() => {
             if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {
                 bail!("`--unroll` does not support the constraints of a configuration");
@@ -77,12 +78,28 @@ pub(super) fn check(
             typed::check_instance(front, names.module(), found, names, request)?
         }
         sorted => {
+            let request = SearchRequest {
+                options: checker::Options { tests_symmetry: true, ..request.options },
+                ..request
+            };
             let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
             picture::draw(&model, sorted, report.trace(), args)?;
-            ModelCheckResult::new(loaded.sources, model, report)
+            ModelCheckResult::new(loaded.sources, model, report, args)
         }
     };
-    Ok(Ok(ModelCheckResult { configuration: name, warnings, ..checked }))
+    checked.warnings.extend(warnings);
+    Ok(Ok(ModelCheckResult { configuration: name, replaced_sets: replaced_sets(&config), ..checked }))
+}
+
+/// The bindings that put other sets in the place of infinite ones.
+fn replaced_sets(config: &Config) -> Vec<String> {
+    let is_infinite = |it: &&Binding| ["Nat", "Int", "Real", "Seq", "STRING"].contains(&&*it.name.text);
+    let text = |Binding { name, to, .. }: &Binding| match to {
+        Replacement::Definition(definition) => format!("{} <- {}", name.text, definition.text),
+        Replacement::Value(value) => format!("{} = {value}", name.text),
+        Replacement::Constant => name.text.clone(),
+    };
+    IndexSet::<String>::from_iter(config.bindings.iter().filter(is_infinite).map(text)).into_iter().collect()
 }
 
 fn needs_sorts(args: &ModelCheck) -> bool {
@@ -137,13 +154,16 @@ pub(super) fn compile(
     };
     if task.behavior.is_none()
         && !module.variables.is_empty()
-        && let Err(errors) = task.add_theorems(&mut module, loaded.root.name.span)
+        && let Err(errors) = task.add_theorems(&mut module, &args.check, loaded.root.name.span)
     {
         return Ok(Err(errors));
     }
     task.deadlock = match (args.deadlock, task.deadlock, &task.behavior) {
         (Some(DeadlockPolicy::Allow), ..) => Deadlock::Allow,
-        (Some(DeadlockPolicy::Error), Deadlock::Warn, Some(behavior)) => Deadlock::Forbid(behavior.next.span),
+        // Without a configuration, the search goes on, since the user asks about the theorems.
+        (_, Deadlock::Warn, Some(behavior)) if loaded.configuration.is_some() => {
+            Deadlock::Forbid(behavior.next.span)
+        }
         (_, configured, _) => configured,
     };
     if let Some(name) = &args.cell {
@@ -153,8 +173,9 @@ pub(super) fn compile(
         task.cell = Some(cell.clone());
     }
     settings.configuration = search_configuration(args, task.deadlock);
-    let resumed_strings = resumed_symbols.iter().skip(module.model_values.len()).cloned();
-    settings.string_order.splice(..0, resumed_strings);
+    if !resumed_symbols.is_empty() {
+        settings.string_order = resumed_symbols.iter().skip(module.model_values.len()).cloned().collect();
+    }
 
     Ok(match apply_check_option(&mut task, &mut module, args)? {
         Some(error) => Err(vec![error]),

@@ -84,7 +84,7 @@ fn write_walks(notation: Notation<'_>, prefix: &Path, options: &Options<'_>) -> 
 
         // As in TLC, the last step of a walk is checked, but not written.
         let steps = &walk.steps[..walk.steps.len().min(options.limits.depth)];
-        if let Err(error) = files::write(name.as_ref(), walk_module(notation, name.as_ref(), steps)) {
+        if let Err(error) = files::write_source(name.as_ref(), walk_module(notation, name.as_ref(), steps)) {
             failure.get_or_init(|| error);
         }
     };

@@ -1,21 +1,18 @@
 //! Writes traces in the Informal Trace Format: that of a violation, or random walks as test cases.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use checker::{Label, Trace};
 use engine::files;
+use engine::files::generated::{GeneratedFile, GeneratedFolder, Owner};
 use engine::wording::{counted, listed};
 use serde_json::Value as Json;
 
 use super::ModelCheckResult;
 use crate::args::ModelCheck;
 
-/// The name of a test case is its number between these.
-const TEST_PREFIX: &str = "test-";
-const TEST_SUFFIX: &str = ".itf.json";
 /// The variables of a test case for the step that leads to a state. The prefix is Quint's.
 const ACTION: &str = "mbt::action";
 const ARGS: &str = "mbt::args";
@@ -56,21 +53,12 @@ impl ModelCheckResult {
 
     /// Replaces the test cases in a folder.
     fn write_tests(&self, folder: &Path) -> Result<()> {
-        fs::create_dir_all(folder)?;
-        for entry in fs::read_dir(folder)? {
-            let entry = entry?;
-            if entry.file_name().to_str().is_some_and(is_test_name) {
-                files::remove(&entry.path())?;
-            }
-        }
-
+        let mut cases = Vec::new();
         for (number, walk) in (1..).zip(&self.report.walks) {
-            files::write(
-                &folder.join(format!("{TEST_PREFIX}{number:03}{TEST_SUFFIX}")),
-                pretty(&self.test_case(walk))?,
-            )?;
+            let (name, text) = (format!("test-{number:03}.itf.json"), pretty(&self.test_case(walk))?);
+            cases.push(GeneratedFile { name, text, owner: Owner::Command });
         }
-        Ok(())
+        GeneratedFolder::open(folder, "tests")?.write(&cases).map(drop)
     }
 
     fn describe_tests(&self, folder: &Path) -> String {
@@ -127,9 +115,4 @@ impl ModelCheckResult {
 
 fn pretty(itf: &Json) -> serde_json::Result<String> {
     serde_json::to_string_pretty(itf).map(|text| text + "\n")
-}
-
-fn is_test_name(name: &str) -> bool {
-    let number = name.strip_circumfix(TEST_PREFIX, TEST_SUFFIX);
-    number.is_some_and(|number| number.len() >= 3 && number.bytes().all(|byte| byte.is_ascii_digit()))
 }

@@ -53,6 +53,10 @@ pub(crate) struct Report<'a> {
     liveness_not_checked: Vec<String>,
     /// Whether a constraint kept states or steps from the liveness check.
     constraint_may_hide_loop: bool,
+    /// The warnings that something was left out, such as a theorem. With one, the exit code is not 0.
+    omissions: Vec<json::Message<'a>>,
+    /// Why no violation was possible, if the model has no initial state or no fair behavior.
+    vacuous: Option<&'static str>,
     /// The evaluation error that ended the search, if one did.
     error: Option<json::Message<'a>>,
     /// The output of `Print` and `PrintT`.
@@ -186,6 +190,8 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
         trace: report.trace().map(|trace| checked.itf(trace)),
         liveness_not_checked: checked.unchecked_liveness(),
         constraint_may_hide_loop: report.may_hide_loops,
+        omissions: checked.omissions().map(|it| json::message(sources, it)).collect(),
+        vacuous: checked.vacuity(),
         error: error.as_ref().map(|error| json::message(sources, error)),
         printed: &checked.printed,
         peak_memory_kb: peak_memory().process_kb,

@@ -20,7 +20,7 @@ pub(super) fn requested(loaded: &LoadedModule, args: &ModelCheck) -> Task {
     let Ok(Prepared { mut module, .. }) = prepared else { return Task::default() };
     let mut task = Task::default();
     // The search with sorts reports the errors that concern it.
-    let _ = task.add_theorems(&mut module, loaded.root.name.span);
+    let _ = task.add_theorems(&mut module, &args.check, loaded.root.name.span);
     let _ = configured::apply_check_option(&mut task, &mut module, args);
     task
 }
@@ -51,10 +51,9 @@ pub(super) fn check(
     if let Outcome::EvaluationError(error, _) = report.outcome {
         return Ok(Err(error.message));
     }
-    Ok(Ok(ModelCheckResult {
-        warnings: loaded.diagnostics,
-        ..ModelCheckResult::new(loaded.sources, model, report)
-    }))
+    let mut checked = ModelCheckResult::new(loaded.sources, model, report, args);
+    checked.warnings.extend(loaded.diagnostics);
+    Ok(Ok(checked))
 }
 
 /// Records in the result of a search with sorts that it did not check these liveness parts, and why.

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use checker::{Limit, Outcome};
 use engine::exit::ExitStatus;
+use engine::omissions;
 use engine::stop::Reason;
 use engine::wording::{counted, listed};
 use refute::{UnrollEnd, UnrollResult};
@@ -24,24 +25,34 @@ pub(super) fn render(summary: &Summary<'_>, style: Style) -> String {
         render_findings(&mut out, summary.checked, style);
         render_statistics(&mut out, summary);
     }
-    let _ = writeln!(out, "{}{}", verdict(summary), caveat(summary.checked));
+    let _ = writeln!(out, "{}", [vec![verdict(summary)], caveats(summary)].concat().join("; "));
     out
 }
 
-/// What the verdict alone would hide.
-fn caveat(ModelCheckResult { report, model, configuration, .. }: &ModelCheckResult) -> String {
-    let is_empty =
-        matches!(report.outcome, Outcome::Complete) && report.n_states == 0 && report.bounded.is_empty();
-    match report.deadlock.as_ref().filter(|_| configuration.is_some()) {
-        _ if report.n_passed > 0 => {
-            format!("; the search went on after {}", counted(report.n_passed, "violation"))
-        }
-        Some(trace) => format!("; warning: deadlock after {}", counted(trace.length(), "step")),
-        None if is_empty && model.task().behavior.is_some() => {
-            "; warning: there is no initial state".to_owned()
-        }
-        None => String::new(),
+/// What the verdict alone would hide: each way in which the search was cut.
+fn caveats(Summary { checked, args, .. }: &Summary<'_>) -> Vec<String> {
+    let (report, task) = (&checked.report, checked.model.task());
+    if report.n_passed > 0 {
+        return vec![format!("the search went on after {}", counted(report.n_passed, "violation"))];
     }
+    if report.trace().is_some() || task.behavior.is_none() || checked.may_lack_initial_states() {
+        return Vec::new();
+    }
+
+    let constraints = task.constraints.iter().chain(&task.action_constraints);
+    let constraints: Vec<String> = constraints.map(|it| it.name.clone()).collect();
+    let (first, last) = (args.instance.integers.start(), args.instance.integers.end());
+    let has_no_property = checked.configuration.is_some() && checked.checked_names().is_empty();
+    let caveats = [
+        has_no_property.then(|| "no property is configured".to_owned()),
+        (!constraints.is_empty()).then(|| format!("within {}", listed(&constraints))),
+        report.may_hide_loops.then(|| "a constraint may hide a liveness violation".to_owned()),
+        (!checked.replaced_sets.is_empty()).then(|| format!("with {}", listed(&checked.replaced_sets))),
+        task.view.as_ref().map(|_| "under a `VIEW`".to_owned()),
+        (!report.bounded.is_empty()).then(|| format!("with `Nat` and `Int` cut to {first}..{last}")),
+        report.deadlock.as_ref().map(|it| format!("then a deadlock after {}", counted(it.length(), "step"))),
+    ];
+    caveats.into_iter().flatten().collect()
 }
 
 fn render_header(out: &mut String, summary: &Summary<'_>) {
@@ -68,10 +79,9 @@ fn render_header(out: &mut String, summary: &Summary<'_>) {
 fn render_findings(out: &mut String, checked: &ModelCheckResult, style: Style) {
     let ModelCheckResult { model, report, .. } = checked;
     let mut found = report.diagnostics(model);
-    // Without a configuration, deadlock is not an error, and gets one line among the statistics.
-    let is_configured = checked.configuration.is_some();
-    found.retain(|finding| is_configured || finding.code.0 != "deadlock");
-    let deadlock = report.deadlock.as_ref().filter(|_| is_configured || style.detail > 1);
+    // A deadlock that may come from cutting `Nat` is no error, and gets one line among the statistics.
+    found.retain(|finding| report.trace().is_some() || finding.code.0 != "deadlock");
+    let deadlock = report.deadlock.as_ref().filter(|_| style.detail > 1);
     if let Some(trace) = report.trace().or(deadlock).filter(|trace| !trace.steps.is_empty()) {
         let _ = writeln!(out, "{}", trace.render(model));
     }
@@ -139,12 +149,14 @@ fn render_statistics(out: &mut String, summary: &Summary<'_>) {
             lines.join(", ")
         );
     }
-    if let (Some(trace), None) = (&report.deadlock, &checked.configuration) {
+    if let Some(trace) = &report.deadlock {
         let _ = writeln!(out, "deadlock after {} (`-v` shows the trace)", counted(trace.length(), "step"));
     }
     let mut names: Vec<String> = checked.checked_names().into_iter().map(str::to_owned).collect();
     names.extend((!task.assumptions.is_empty()).then(|| counted(task.assumptions.len(), "assumption")));
-    names.extend(matches!(task.deadlock, checker::Deadlock::Forbid(_)).then(|| "deadlock".to_owned()));
+    let checks_deadlock = matches!(task.deadlock, checker::Deadlock::Forbid(_))
+        || matches!(&report.outcome, Outcome::Violation(it) if it.kind == checker::ViolationKind::Deadlock);
+    names.extend(checks_deadlock.then(|| "deadlock".to_owned()));
     let _ = writeln!(
         out,
         "checked: {}",
@@ -165,6 +177,7 @@ fn verdict(summary: &Summary<'_>) -> String {
             format!("NOT SEARCHED: an evaluation error ended the search after {seen}")
         }
         (_, ExitStatus::NothingSelected) => format!("NOTHING CHECKED in {seen}"),
+        (_, ExitStatus::Vacuous) => format!("VACUOUS: {}", checked.vacuity().unwrap_or_default()),
         (Outcome::Stopped(limit), _) => match (&checked.unrolled, &args.unroll) {
             (Some(unrolled), Some(depths)) => render_bounded_verdict(unrolled, depths),
             _ => format!("PARTIAL: nothing is violated in {seen}; {}", describe_limit(*limit, summary)),
@@ -176,6 +189,9 @@ fn verdict(summary: &Summary<'_>) -> String {
                 range.start(),
                 range.end()
             )
+        }
+        (Outcome::Complete, _) if let Some(omission) = omissions::describe(checked.omissions()) => {
+            format!("PARTIAL: nothing is violated in {seen}, but {omission}")
         }
         (Outcome::Complete, _) if !liveness.is_empty() => {
             format!(
@@ -192,17 +208,10 @@ fn verdict(summary: &Summary<'_>) -> String {
         (Outcome::Complete, _) if args.walks.is_some() => {
             format!("NOTHING VIOLATED in {seen} of random walks")
         }
-        (Outcome::Complete, _) => {
-            let mut line = if checked.may_miss_levels(args) {
-                format!("NOTHING VIOLATED in {seen} of a depth-first search; {MISSED_LEVELS}")
-            } else {
-                format!("NOTHING VIOLATED in any of {seen} of this instance")
-            };
-            if checked.report.may_hide_loops {
-                line.push_str("; a constraint may hide a liveness violation");
-            }
-            line
+        (Outcome::Complete, _) if checked.may_miss_levels(args) => {
+            format!("NOTHING VIOLATED in {seen} of a depth-first search; {MISSED_LEVELS}")
         }
+        (Outcome::Complete, _) => format!("NOTHING VIOLATED in any of {seen} of this instance"),
     }
 }
 

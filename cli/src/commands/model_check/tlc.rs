@@ -9,7 +9,7 @@ mod trace_files;
 
 use std::io::Write as _;
 use std::sync::atomic::{AtomicU8, Ordering};
-use std::sync::{Arc, Mutex, Once, PoisonError};
+use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
@@ -44,12 +44,6 @@ mod exit {
     pub(super) const CONFIGURATION: u8 = 151;
     pub(super) const TOO_LARGE: u8 = 152;
     pub(super) const OTHER: u8 = 255;
-}
-
-/// If this process takes the place of a Java tool, runs that and returns its exit code.
-#[deprecated = "use `cli::java_tools::run_if_asked`"]
-pub fn run_if_asked() -> Option<u8> {
-    crate::java_tools::run_if_asked()
 }
 
 /// Runs TLC's command line, and returns its exit code.
@@ -95,10 +89,13 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
     let user_file =
         user_file.map(|path| OutputFile::open(path, WriteMode::Stream).with_context(|| write_failure(path)));
     let user_file = Mutex::new(user_file.transpose()?);
+    let write_error = OnceLock::new();
     let print = |line: &str| {
         let mut file = user_file.lock().unwrap_or_else(PoisonError::into_inner);
         // A line that cannot be written to the file goes to the console.
-        if file.as_mut().is_none_or(|file| writeln!(file, "{line}").is_err()) {
+        let has_failed =
+            |file: &mut OutputFile<'_>| writeln!(file, "{line}").map_err(|it| write_error.set(it)).is_err();
+        if file.as_mut().is_none_or(has_failed) {
             console.line(line);
         }
     };
@@ -123,7 +120,7 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
 
     let user_file = user_file.into_inner().unwrap_or_else(PoisonError::into_inner);
     if let Some((file, path)) = user_file.zip(invocation.user_file.as_ref()) {
-        file.finish().with_context(|| write_failure(path))?;
+        write_error.into_inner().map_or_else(|| file.finish(), Err).with_context(|| write_failure(path))?;
     }
 
     match checked? {

@@ -5,25 +5,28 @@ use std::cell::LazyCell;
 use std::time::Instant;
 
 use anyhow::{Result, anyhow, bail};
-use checker::{Confirmation, ItfTypes, Named, Outcome};
+use checker::{Confirmation, ItfTypes, Named, Outcome, ViolationKind};
 use engine::driver::Front;
 use engine::load::LoadedModule;
+use engine::omissions::SKIPPED_THEOREM;
 use eval::compiled::{self, Converter};
+use eval::evaluate::{Bounds, Evaluator};
 use eval::instance::{Constant, EnumeratedInstance, Instance};
 use eval::search::symmetry::Symmetry;
-use eval::search::{self, Predicate, SearchTask, Trace, confirm_trace, conjuncts, default_predicates};
+use eval::search::{self, Predicate, SearchTask, Trace, check_trace, conjuncts, default_predicates};
 use eval::show::Names;
 use eval::specification::{self, SafetySpec};
 use eval::successors::SpecPlan;
 use lang::diag::{Code, Diagnostic};
 use lang::resolve::UnparsedNames;
-use lang::typed::{Expr, Module};
+use lang::typed::{Expr, Fact, FactKind, Module};
 use refute::UnrollLimits;
 use report::graph::state::operator;
 use report::states::{format_constants, overlap_hint};
 
 use super::{
-    ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, picture, unrolled,
+    ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, picture, skipped_theorem,
+    unrolled,
 };
 use crate::args::ModelCheck;
 
@@ -71,6 +74,10 @@ pub(super) fn check(
     }
 
     let mut checked = check_instance(&front, module, found, names, request)?;
+    // A theorem with a liveness part gets the more precise warning.
+    let is_liveness =
+        |span| module.facts.iter().any(|it| it.span == span && requested.liveness_names().contains(&it.name));
+    checked.warnings.retain(|it| it.code != SKIPPED_THEOREM || !is_liveness(it.primary.span));
     liveness::report_skipped(&mut checked, requested.liveness, &reason);
     checked.warnings.extend(untyped.diagnostics);
     Ok(Ok(checked))
@@ -85,7 +92,11 @@ pub(super) fn check_instance(
     request: SearchRequest<'_>,
 ) -> Result<ModelCheckResult> {
     let (args, EnumeratedInstance { mut instance, undecided: unsettled }) = (request.args, found);
-    let spec = specification::main_spec(module).ok_or_else(|| {
+    let mut theorems: Vec<&Fact> =
+        module.facts.iter().filter(|it| it.root && it.kind == FactKind::Theorem).collect();
+    theorems.retain(|fact| args.check.is_empty() || args.check.contains(&fact.name));
+    let stated = theorems.iter().rev().find_map(|fact| specification::specification(module, fact));
+    let spec = stated.or_else(|| specification::main_spec(module)).ok_or_else(|| {
         anyhow!(
             "`{}` has no specification: add a theorem `Spec => []P`, or define `Spec`, or `Init` and `Next`",
             module.name
@@ -102,11 +113,11 @@ pub(super) fn check_instance(
         instance.choices = solved.choices.unwrap_or(instance.choices);
         ModelCheckResult {
             unrolled: Some(solved.unrolled),
-            ..ModelCheckResult::new(front.sources.clone(), model, report)
+            ..ModelCheckResult::new(front.sources.clone(), model, report, args)
         }
     } else {
         let searched = compiled::search(task, &symmetry, &converter, request.options);
-        let mut checked = ModelCheckResult::new(front.sources.clone(), searched.model, searched.report);
+        let mut checked = ModelCheckResult::new(front.sources.clone(), searched.model, searched.report, args);
         for (position, stuck) in searched.undecided {
             let name = &predicates[position].name;
             let message = format!("`{name}` could not be evaluated in some state");
@@ -125,13 +136,14 @@ pub(super) fn check_instance(
         let task = SearchTask { steps: &steps, instance: &instance, predicates: &predicates };
         let trace =
             converter.typed_states(&violation.trace).map(|states| Trace { states, labels: Vec::new() });
-        violation.confirmation =
-            match trace.map(|trace| confirm_trace(task, &spec, &trace, &predicates[violation.position])) {
-                Some(search::Confirmation::Confirmed) => Confirmation::Confirmed,
-                Some(search::Confirmation::Undecided(stuck)) => Confirmation::Partial(stuck.span),
-                Some(search::Confirmation::Rejected(span)) => Confirmation::Denied(span),
-                None => Confirmation::Partial(violation.span),
-            };
+        let violated = (violation.kind != ViolationKind::Deadlock).then(|| &predicates[violation.position]);
+        let evaluator = Evaluator::new(module, task.instance, Bounds::Strict);
+        violation.confirmation = match trace.map(|trace| check_trace(&evaluator, &spec, &trace, violated)) {
+            Some(search::Confirmation::Confirmed) => Confirmation::Confirmed,
+            Some(search::Confirmation::Undecided(stuck)) => Confirmation::Partial(stuck.span),
+            Some(search::Confirmation::Rejected(span)) => Confirmation::Denied(span),
+            None => Confirmation::Partial(violation.span),
+        };
         checked.hints.extend(overlap_hint(module, &instance));
     }
     picture::draw_typed(front, &instance, &converter, checked.report.trace(), args)?;
@@ -176,6 +188,10 @@ pub(super) fn check_instance(
         let note = format!("no symmetry reduction for {sorts}: a CHOOSE may distinguish their elements");
         checked.notes.push(note);
     }
+    // A configuration says itself what is to be checked.
+    let skipped =
+        theorems.iter().filter(|it| front.model.is_none() && !search::is_checked(module, &spec, it));
+    checked.warnings.extend(skipped.map(|fact| skipped_theorem(&fact.name, fact.span)));
     checked.unevaluated_assumptions =
         unsettled.iter().map(|position| module.facts[*position].name.clone()).collect();
     Ok(ModelCheckResult { needs_confirmation: true, ..checked })

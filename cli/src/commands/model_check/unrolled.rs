@@ -57,6 +57,8 @@ pub(super) fn search(
         walks: Vec::new(),
         is_liveness_checked: false,
         may_hide_loops: false,
+        has_no_fair_behavior: false,
+        asymmetry: None,
         is_trace_guided: false,
         n_permutations: 1,
         progress: Progress::default(),

@@ -1,6 +1,7 @@
 //! `paxprove DIR`: proves every model under a folder, and ends with a table.
 
 use std::collections::VecDeque;
+use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -9,10 +10,10 @@ use anyhow::{Result, bail};
 use engine::configuration::module_path;
 use engine::driver::Run;
 use engine::exit::ExitStatus;
-use engine::folder::{self, Entry, Model};
+use engine::folder::{self, Entry, Model, Skipped};
 use engine::options::ProofRequest;
 use engine::session::Session;
-use report::folder::{Row, exit_status, render_table, summary};
+use report::folder::{Row, exit_status, render_skipped, render_table, summary};
 use report::text::{Style, module_diagnostics};
 
 use super::kernel::KernelRun;
@@ -37,20 +38,22 @@ struct Results {
     runs: Vec<Run>,
     /// The names of the models that have not been begun.
     waiting: VecDeque<String>,
+    /// What gets no run, and no run has read.
+    skipped: Vec<Skipped>,
 }
 
 /// Proves the models of all folders. Each that fails gets its report at once, and each other its warnings.
 pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
     reject_options_of_files(args)?;
-    let mut entries = Vec::new();
+    let (mut entries, mut skipped) = (Vec::new(), Vec::new());
     for folder in &args.input.files {
-        entries.extend(folder::entries(folder, &args.input.include)?);
+        entries.extend(folder::entries(folder, &args.input.include, &mut skipped)?);
     }
     let session = session(supervisor, args.solving.options(), args.caching.open()?)?;
 
     let name = |path: &Path| path.trim_prefix(".").display().to_string();
     let waiting = entries.iter().map(|entry| name(&entry.path)).collect();
-    let results = Arc::new(Mutex::new(Results { waiting, ..Results::default() }));
+    let results = Arc::new(Mutex::new(Results { waiting, skipped, ..Results::default() }));
     for Entry { path, model } in entries {
         let name = name(&path);
         lock(&results).waiting.pop_front();
@@ -103,6 +106,9 @@ impl Results {
             self.rows.push(Row::of_untried(name.to_owned()));
         }
         for mut run in runs {
+            let read: Vec<_> =
+                run.front.sources.files.iter().flat_map(|it| fs::canonicalize(&it.name)).collect();
+            self.skipped.retain(|it| !fs::canonicalize(&it.path).is_ok_and(|path| read.contains(&path)));
             let property = model.violates.as_ref().filter(|_| run.model.is_some());
             let is_expected = property.is_some_and(|it| folder::expect_violation(&mut run, it));
             let row = Row::of(name.to_owned(), &run, is_expected);
@@ -121,17 +127,21 @@ impl Results {
 
     /// The report for all models.
     fn report(&mut self, args: &Prove, style: Style) -> Result<Output> {
-        let Self { rows, runs, waiting } = self;
+        let Self { rows, runs, waiting, skipped } = self;
         rows.extend(waiting.drain(..).map(Row::of_untried));
 
         let request = report_request(&args.input.wanted(&[]), &args.solving.options(), style.detail > 1);
         let Output { text, status } = report_runs(runs, &request, &args.output, style)?;
-        Details::send(|| Details::of_runs(runs, &request).with_verdict(&summary(rows)));
-        let table = if style.detail > 0 && !rows.is_empty() { render_table(rows) } else { String::new() };
+        let summary = summary(rows, skipped.len());
+        Details::send(|| Details::of_runs(runs, &request).with_verdict(&summary));
+        let mut table = if style.detail > 0 && !rows.is_empty() { render_table(rows) } else { String::new() };
+        if style.detail > 0 {
+            table += &render_skipped(skipped);
+        }
 
         // Only a report that could not be written adds to the status of the rows.
         let of_files = if status == ExitStatus::Usage { status } else { ExitStatus::Proved };
-        let text = if is_human(args) { table + &summary(rows) } else { text };
+        let text = if is_human(args) { table + &summary } else { text };
         Ok(Output { text, status: exit_status(rows).and(of_files) })
     }
 }
@@ -170,6 +180,7 @@ fn prove_model(
         steps: args.step_options(),
         is_rechecked: args.recheck,
         is_unconfigured: model.is_unconfigured,
+        rejects_deadlock: !args.solving.options().allows_deadlock,
         known,
         ..ProveSettings::default()
     };

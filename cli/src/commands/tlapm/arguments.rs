@@ -105,6 +105,8 @@ impl Arguments {
         Global {
             color: Color::Never,
             verbose: 0,
+            allow_env: Vec::new(),
+            allow_read: Vec::new(),
             quiet: self.is_toolbox(),
             progress: ProgressMode::None,
             time_limit: None,

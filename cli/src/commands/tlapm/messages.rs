@@ -107,10 +107,14 @@ impl Messages<'_> {
     }
 
     /// What is assumed, each obligation that is not proved as written, and their number.
-    pub(super) fn results(&self, obligations: &[Span], results: &FileResults) {
-        for Assumed { name, span } in &results.assumed {
+    pub(super) fn results(&self, obligations: &[Span], results: &FileResults, is_strict: bool) {
+        for Assumed { name, span, lacks_proof } in &results.assumed {
             let name = if name.is_empty() { String::new() } else { format!(" {name}") };
-            self.at(*span, WARNING, &format!("Assumed without a proof in this run: the theorem{name}."));
+            if *lacks_proof && is_strict {
+                self.at(*span, ERROR, &format!("The cited theorem{name} has no complete proof."));
+            } else {
+                self.at(*span, WARNING, &format!("Assumed without a proof in this run: the theorem{name}."));
+            }
         }
 
         let mut n_failed = 0;

@@ -91,7 +91,6 @@ fn edits_of_the_algorithm_are_reported() {
         ("x = 0,", "x = 1,", "Tick"),
         ("await x < Top;\n         x := x + 1;", "x := x + 1; await x < Top;", "x < Top"),
         ("process (", "fair process (", "Tick"),
-        ("b: ", "b:+ ", "Tick"),
         ("--algorithm", "--fair algorithm", "Tick"),
     ] {
         assert_edit(TICK, old, new, Some(location));
@@ -118,7 +117,12 @@ fn a_row_of_stars_closes_the_comment() {
 
 #[test]
 fn an_edit_of_the_translation_is_reported() {
-    assert_edit(TICK, "x' = x + 1", "x' = x + 1 + 0", Some("eeaefd67"));
+    assert_eq!(diagnose(&TICK.replace("x' = x + 1", "x' = x + 1 + 0")), ["checksum-mismatch at eeaefd67"]);
+}
+
+#[test]
+fn an_edit_that_leaves_the_translation_as_it_is_is_not_stale() {
+    assert_eq!(diagnose(&TICK.replace("b: ", "b:+ ")), ["checksum-mismatch at Tick"]);
 }
 
 #[test]

@@ -123,6 +123,7 @@ pub(super) fn erase(
         outlines: BTreeMap::new(),
         declared_constants: BTreeSet::new(),
         names: BTreeMap::new(),
+        guessing: BTreeMap::new(),
     };
     (module, task)
 }

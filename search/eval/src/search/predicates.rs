@@ -1,7 +1,7 @@
 //! Extracts the predicates to check from a module's theorems: the conjuncts of invariants, and lemmas about
 //! states.
 
-use lang::typed::{Expr, ExprKind, FactKind, Module, Time};
+use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, Time};
 
 use super::Predicate;
 use crate::specification::{self, SafetySpec};
@@ -13,19 +13,7 @@ pub fn default_predicates(module: &Module, spec: &SafetySpec) -> Vec<Predicate> 
     let reads = Reads::new(module);
     let mut collected: Vec<Predicate> = Vec::new();
     for fact in module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem) {
-        let predicates = if let Some(claim) = specification::invariance_claim(module, fact) {
-            if !is_same_spec(&claim.spec, spec) {
-                continue;
-            }
-            claim.invariants.iter().flat_map(|invariant| conjuncts(module, &fact.name, invariant)).collect()
-        } else if !specification::is_temporal(module, &fact.statement)
-            && reads.of(&fact.statement, Time::Next).is_empty()
-        {
-            let reads_state = !reads.of(&fact.statement, Time::Now).is_empty();
-            vec![Predicate { name: fact.name.clone(), formula: fact.statement.clone(), reads_state }]
-        } else {
-            Vec::new()
-        };
+        let predicates = predicates_of(module, &reads, spec, fact).unwrap_or_default();
         for predicate in predicates {
             if !collected.iter().any(|known| known.formula.same_node(&predicate.formula)) {
                 collected.push(predicate);
@@ -33,6 +21,23 @@ pub fn default_predicates(module: &Module, spec: &SafetySpec) -> Vec<Predicate> 
         }
     }
     collected
+}
+
+/// Whether the [`default_predicates`] cover a theorem.
+pub fn is_checked(module: &Module, spec: &SafetySpec, theorem: &Fact) -> bool {
+    predicates_of(module, &Reads::new(module), spec, theorem).is_some()
+}
+
+fn predicates_of(module: &Module, reads: &Reads, spec: &SafetySpec, fact: &Fact) -> Option<Vec<Predicate>> {
+    if let Some(claim) = specification::invariance_claim(module, fact) {
+        let parts = claim.invariants.iter().flat_map(|invariant| conjuncts(module, &fact.name, invariant));
+        return is_same_spec(&claim.spec, spec).then(|| parts.collect());
+    }
+    let is_predicate = !specification::is_temporal(module, &fact.statement)
+        && reads.of(&fact.statement, Time::Next).is_empty();
+    let reads_state = !reads.of(&fact.statement, Time::Now).is_empty();
+    is_predicate
+        .then(|| vec![Predicate { name: fact.name.clone(), formula: fact.statement.clone(), reads_state }])
 }
 
 /// Whether two specifications come from the same source locations.

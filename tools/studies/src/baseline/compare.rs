@@ -63,6 +63,8 @@ pub enum Kind {
     Inconsistent,
     /// A recorded theorem, action or conjunct no longer has any obligation.
     Gone,
+    /// A theorem, the assumptions or a constant definition say something else.
+    Statement,
     /// A theorem has another scope.
     Scope,
     /// The kernel no longer confirms a theorem.
@@ -196,6 +198,7 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
         comparer.report(Level::Note, Kind::Solver, "", detail);
     }
     comparer.compare_structure(&matching);
+    comparer.compare_statements(old, new);
     comparer.compare_scopes(old, new);
     comparer.compare_kernel_costs(old, new);
     for (old, new) in &matching.pairs {
@@ -266,6 +269,31 @@ impl BaselineComparer<'_> {
         }
         for entry in &matching.dropped {
             self.report(Level::Note, Kind::Dropped, &entry.id, "no longer needed".to_owned());
+        }
+    }
+
+    /// No tool can tell whether a changed statement still says what the user wants, so each change is an error.
+    fn compare_statements(&mut self, old: &Baseline, new: &Baseline) {
+        let Some((before, now)) = old.context.as_ref().zip(new.context.as_ref()) else { return };
+        let mut report =
+            |subject: &str, detail: String| self.report(Level::Error, Kind::Statement, subject, detail);
+        if before.assumptions != now.assumptions {
+            report("", "the assumptions of the module have changed".to_owned());
+        }
+        for (name, digest) in &before.definitions {
+            if now.definitions.get(name).is_some_and(|it| it != digest) {
+                report(name, "this constant definition, or one that it uses, has changed".to_owned());
+            }
+        }
+
+        for recorded in &old.theorems {
+            let Some(current) = new.theorems.iter().find(|it| it.name == recorded.name) else { continue };
+            if recorded.statement != current.statement {
+                report(&recorded.name, "its statement, or a definition in it, has changed".to_owned());
+            }
+            for assumption in current.added_assumptions.difference(&recorded.added_assumptions) {
+                report(&recorded.name, format!("its proof now assumes `{assumption}`"));
+            }
         }
     }
 
@@ -459,6 +487,7 @@ mod tests {
             encoding,
             rlimit: None,
             configuration: None,
+            context: None,
             proof: engine::search::stored::StoredProof::default(),
             theorems: vec![theorem],
         }

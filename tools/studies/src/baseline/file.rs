@@ -9,12 +9,13 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context as _, Result, anyhow};
 use engine::files::{self, WriteMode};
 use engine::search::stored::StoredProof;
 use serde::de::DeserializeOwned;
 use thiserror::Error;
 
+use super::statements::{self, Context};
 use super::{Baseline, Cost, Entry, FormulaKey, ProofMethod, Theorem};
 
 /// The version of the format, which changes whenever an older reader would misread a newer file.
@@ -76,7 +77,7 @@ pub fn write(path: &Path, baseline: &Baseline) -> Result<()> {
 
 /// Prints a baseline. All its medians must be known.
 pub fn print(baseline: &Baseline) -> String {
-    let Baseline { solver, encoding, rlimit, configuration, proof, theorems } = baseline;
+    let Baseline { solver, encoding, rlimit, configuration, context, proof, theorems } = baseline;
     let mut out = format!("{MAGIC} {VERSION}\n{HEADER_COMMENT}solver {solver}\nencoding {encoding}\n");
     if let Some(rlimit) = rlimit {
         let _ = writeln!(out, "rlimit {rlimit}");
@@ -84,9 +85,23 @@ pub fn print(baseline: &Baseline) -> String {
     if let Some(name) = configuration {
         let _ = writeln!(out, "configuration {name}");
     }
+    if let Some(Context { assumptions, definitions }) = context {
+        let _ = writeln!(out, "{ASSUMPTIONS} {assumptions}");
+        for (name, digest) in definitions {
+            let _ = writeln!(out, "{DEFINITION} {digest} {name}");
+        }
+    }
     print_proof(&mut out, proof);
-    for Theorem { name, rule: by, is_helper, scope, is_confirmed, entries } in theorems {
+    for Theorem { name, rule: by, is_helper, statement, added_assumptions, scope, is_confirmed, entries } in
+        theorems
+    {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
+        if let Some(digest) = statement {
+            let _ = writeln!(out, "{STATEMENT} {digest}");
+        }
+        for assumption in added_assumptions {
+            let _ = writeln!(out, "{ASSUMING} {assumption}");
+        }
         if let Some(scope) = scope {
             let _ = writeln!(out, "{SCOPE} {}", serde_json::to_string(scope).unwrap_or_default());
         }
@@ -131,7 +146,12 @@ const STEP: &str = "step";
 /// The keywords that start a theorem and an auxiliary lemma.
 const THEOREM: &str = "theorem";
 const HELPER: &str = "helper";
-/// The keyword of the line after that of a theorem.
+/// The keywords of the digests of the module.
+const ASSUMPTIONS: &str = "assumptions";
+const DEFINITION: &str = "definition";
+/// The keywords of the lines after that of a theorem.
+const STATEMENT: &str = "statement";
+const ASSUMING: &str = "assuming";
 const SCOPE: &str = "scope";
 /// The lines with the kernel's result for a theorem.
 const CONFIRMED: &str = "confirmed";
@@ -181,6 +201,7 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
         encoding: String::new(),
         rlimit: None,
         configuration: None,
+        context: None,
         proof: StoredProof::default(),
         theorems: Vec::new(),
     };
@@ -198,6 +219,15 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
         );
     }
     baseline.configuration = field("configuration").map(|(_, name)| name.to_owned());
+    if let Some((number, digest)) = field(ASSUMPTIONS) {
+        let mut context = Context { assumptions: parse_digest(number, digest)?, ..Context::default() };
+        while let Some((number, line)) = field(DEFINITION) {
+            let (digest, name) =
+                line.split_once(' ').ok_or_else(|| syntax_error(number, "expected a name"))?;
+            context.definitions.insert(name.to_owned(), parse_digest(number, digest)?);
+        }
+        baseline.context = Some(context);
+    }
     if let Some(settings) = field(PROOF) {
         baseline.proof = parse_json(settings)?;
         while let Some(step) = field(STEP) {
@@ -225,6 +255,10 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
                 return Err(syntax_error(number, &format!("`{}` occurs twice", entry.id)));
             }
             theorem.entries.push(entry);
+        } else if let Some((STATEMENT, digest)) = line.split_once(' ') {
+            theorem.statement = Some(parse_digest(number, digest)?);
+        } else if let Some((ASSUMING, assumption)) = line.split_once(' ') {
+            theorem.added_assumptions.insert(assumption.to_owned());
         } else if let Some((SCOPE, scope)) = line.split_once(' ') {
             let malformed = |error| syntax_error(number, &format!("the scope is malformed: {error}"));
             theorem.scope = Some(serde_json::from_str(scope).map_err(malformed)?);
@@ -318,6 +352,10 @@ fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, Ba
     Ok(Entry { id: id.to_owned(), formula_key: about, method: closed })
 }
 
+fn parse_digest(number: usize, text: &str) -> Result<String, BaselineSyntaxError> {
+    check_hexadecimal(number, text, statements::DIGITS).map(|()| text.to_owned())
+}
+
 fn check_hexadecimal(number: usize, text: &str, n_digits: usize) -> Result<(), BaselineSyntaxError> {
     let is_digit = |c: char| c.is_ascii_digit() || ('a'..='f').contains(&c);
     if text.len() == n_digits && text.chars().all(is_digit) {
@@ -356,6 +394,7 @@ mod tests {
         };
         Baseline {
             configuration: Some("Small.cfg".to_owned()),
+            context: None,
             proof: StoredProof::default(),
             solver: "Z3 1.2 (own)".to_owned(),
             encoding: "ef01".to_owned(),
@@ -365,6 +404,8 @@ mod tests {
                     name: "T".to_owned(),
                     rule: "set induction".to_owned(),
                     is_helper: false,
+                    statement: None,
+                    added_assumptions: BTreeSet::new(),
                     scope: None,
                     is_confirmed: None,
                     entries: vec![
@@ -380,6 +421,8 @@ mod tests {
                     name: "U".to_owned(),
                     rule: "termination".to_owned(),
                     is_helper: true,
+                    statement: Some("0123456789abcdef".to_owned()),
+                    added_assumptions: [r"N \in Nat".to_owned()].into(),
                     scope: None,
                     is_confirmed: Some(false),
                     entries: Vec::new(),
@@ -391,7 +434,10 @@ mod tests {
     #[test]
     fn printing_and_parsing_round_trip() {
         for rlimit in [None, Some(7)] {
-            let original = Baseline { rlimit, ..baseline() };
+            let definitions = [("Fold[+, F]".to_owned(), "f".repeat(statements::DIGITS))].into();
+            let context =
+                rlimit.map(|_| Context { assumptions: "0".repeat(statements::DIGITS), definitions });
+            let original = Baseline { rlimit, context, ..baseline() };
             assert_eq!(parse(&print(&original)), Ok(original.clone()));
             assert_eq!(parse(&print(&original).replace('\n', "\r\n")), Ok(original));
         }

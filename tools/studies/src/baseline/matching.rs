@@ -269,6 +269,7 @@ mod tests {
             encoding: String::new(),
             rlimit: None,
             configuration: None,
+            context: None,
             proof: engine::search::stored::StoredProof::default(),
             theorems: vec![theorem],
         }

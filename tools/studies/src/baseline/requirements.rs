@@ -1,4 +1,4 @@
-//! The optional conditions of `baseline check`: a limit on growth, no lost confirmation, and a comparable baseline.
+//! The further conditions of `baseline check`: a limit on growth, no lost confirmation, and a comparable baseline.
 
 use engine::wording::listed;
 
@@ -10,11 +10,12 @@ const REWRITE: &str = "write it again with `paxprove baseline write`";
 /// What a check requires beyond the [`Thresholds`].
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Requirements {
-    /// The number of obligations and their cost may each be at most this multiple of the recorded one.
+    /// The number of obligations and their cost may each be at most this multiple of the recorded one. Without it,
+    /// the number must grow by less than a fifth.
     pub max_growth: Option<f64>,
     /// Whether each theorem that is recorded as confirmed must be confirmed now.
     pub is_confirmation_required: bool,
-    /// Whether the baseline must have scopes, and costs of this solver and encoding.
+    /// Whether the baseline must have statements, scopes, and costs of this solver and encoding.
     pub is_comparison_required: bool,
 }
 
@@ -30,6 +31,14 @@ pub fn compare_requiring(
     let mut errors = Vec::new();
     if let Some(limit) = requirements.max_growth {
         errors.extend(growth(&comparison, limit, thresholds.floor));
+    } else if let (before, after) = comparison.n_obligations
+        // An earlier release has split the same proof differently.
+        && old.context.is_some()
+        && after > before
+        && 5 * after >= 6 * before
+    {
+        let detail = format!("number of obligations: {before} before, {after} now, at least a fifth more");
+        errors.push(error(Kind::Growth, "", detail));
     }
     if requirements.is_confirmation_required {
         errors.extend(lost_confirmations(old, new));
@@ -103,6 +112,10 @@ fn missing_records(old: &Baseline, new: &Baseline) -> Vec<Finding> {
         errors.push(error(Kind::NotRecorded, "", detail));
     }
 
+    if old.context.is_none() {
+        errors.push(error(Kind::NotRecorded, "", format!("the baseline has no statements: {REWRITE}")));
+    }
+
     let without_scope = surviving(old, new).filter(|(recorded, _)| recorded.scope.is_none());
     let names: Vec<String> = without_scope.map(|(recorded, _)| recorded.name.clone()).collect();
     if !names.is_empty() {
@@ -126,6 +139,7 @@ mod tests {
             encoding: String::new(),
             rlimit: None,
             configuration: None,
+            context: None,
             proof: StoredProof::default(),
             theorems: vec![Theorem { name: "T".to_owned(), scope, is_confirmed, ..Theorem::default() }],
         }

@@ -237,7 +237,8 @@ impl<'p> Lowering<'p> {
 
     pub(super) fn string(&mut self, text: &str) -> Term {
         let result = self.vc_sort(&Sort::Str);
-        let id = self.symbol(format!("{STRING}{text}"), Vec::new(), result);
+        let literal = lang::print::quoted(text);
+        let id = self.symbol(format!("{STRING}{}", &literal[1..literal.len() - 1]), Vec::new(), result);
         self.strings.insert(id);
         Term::App(id, Vec::new())
     }

@@ -72,7 +72,7 @@ pub(super) struct Console {
 }
 
 impl Console {
-    /// Writes a line that is no message. If standard output is gone, the exit code still gives the result.
+    /// Writes a line that is no message. A failure shows in the exit code.
     #[expect(clippy::unused_self, reason = "all output goes through the console")]
     pub(super) fn line(&self, text: &str) {
         let _ = write_stdout(&format!("{text}\n"));

@@ -10,7 +10,7 @@ use report::text::render_diagnostics;
 
 use super::arguments::Invocation;
 use super::messages::{Console, code, now};
-use super::trace_files::{TraceExport, shown_fields};
+use super::trace_files::{TraceExport, TraceFormat, shown_fields};
 use super::{PLAIN, exit};
 use crate::commands::model_check::notation::{Notation, conjunction};
 use crate::commands::model_check::{MISSED_LEVELS, ModelCheckResult};
@@ -32,7 +32,7 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
         console,
         notation: Notation { model: &checked.model, sources: &checked.sources },
     };
-    for warning in &checked.warnings {
+    for warning in checked.warnings.iter().chain(&report.asymmetry) {
         console.warning(
             code::GENERAL,
             &render_diagnostics(&checked.sources, std::slice::from_ref(warning), PLAIN),
@@ -80,7 +80,9 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
         for (format, file) in &invocation.trace_files {
             match export.text(*format, file) {
                 Some(text) => {
-                    files::write(file, text)?;
+                    // As with TLC, a trace in TLA+ replaces that of the last run.
+                    let is_trace_module = !matches!(format, TraceFormat::Json | TraceFormat::Dot);
+                    if is_trace_module { files::write_source(file, text) } else { files::write(file, text) }?;
                     console.line(&format!("\"CounterExample written: {}\"", file.display()));
                 }
                 None => console.warning(
