@@ -375,6 +375,37 @@ fn rename_reaches_importing_modules_and_configurations() {
 }
 
 #[test]
+fn a_module_reads_no_variable_and_no_file_outside_its_folder() {
+    // The server inherits this variable from Cargo.
+    let secret = env!("CARGO_PKG_VERSION");
+    let outside = empty_folder("secrets");
+    let folder = outside.join("module");
+    std::fs::create_dir(&folder).unwrap();
+    for path in [outside.join("key.json"), folder.join("own.json")] {
+        std::fs::write(path, json!([secret]).to_string()).unwrap();
+    }
+    std::fs::write(folder.join("M.cfg"), "INIT Init NEXT Next INVARIANT Inv").unwrap();
+
+    for (read, is_shown) in [
+        ("JsonDeserialize(\"own.json\")[1]", true),
+        ("JsonDeserialize(\"../key.json\")[1]", false),
+        ("IOEnv.CARGO_PKG_VERSION", false),
+    ] {
+        let body = format!("Init == x = {read}\nNext == x' = x\nInv == x = \"\"");
+        let text = format!("---- MODULE M ----\nEXTENDS IOUtils, Json\nVARIABLE x\n{body}\n====\n");
+        let path = folder.join("M.tla");
+        std::fs::write(&path, &text).unwrap();
+
+        let mut editor = Editor::open_at(&format!("file://{}", path.display()), &text, &["--cache", "off"]);
+        let mut shown = String::new();
+        while !editor.progress.iter().any(|(_, kind)| kind == "end") {
+            shown += &json!(editor.read()).to_string();
+        }
+        assert_eq!(shown.contains(secret), is_shown, "{read}: {shown}");
+    }
+}
+
+#[test]
 fn references_include_the_declaration_only_on_request() {
     let mut editor = Editor::open(COUNTER);
     for (is_included, expected) in [(true, vec![4, 5]), (false, vec![5])] {
