@@ -4,33 +4,18 @@
 use std::fs::{self, File};
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 
 use nix::sys::signal::Signal;
 
-use crate::program::{command, project, root, signal};
+use crate::program::{assert_output, command_in, project, root, signal};
 
 const EXTRACTABLE: &str = "specs/classics/two_phase_commit.pax";
 const COUNTER: &str = "VARIABLE n\nInit == n = 0\nNext == n' = (n + 1) % 3\nSpec == Init /\\ [][Next]_n\n";
 
 fn module(name: &str, body: &str) -> String {
     format!("---- MODULE {name} ----\nEXTENDS Integers, IOUtils, Json, Sequences, TLC\n{body}\n====\n")
-}
-
-fn command_in(folder: &Path, line: &str) -> Command {
-    let mut command = command(&line.split(' ').collect::<Vec<_>>());
-    command.current_dir(folder);
-    command
-}
-
-/// Asserts the exit code of a command, and a part of its two outputs. Returns both.
-#[track_caller]
-fn assert_output(command: &mut Command, code: i32, part: &str) -> String {
-    let output = command.output().unwrap();
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(output.status.code() == Some(code) && text.contains(part), "{}: {text}", output.status);
-    text
 }
 
 #[track_caller]

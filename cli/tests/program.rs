@@ -165,3 +165,23 @@ pub(crate) const GATE: &[&str] = if cfg!(all(target_os = "linux", target_arch = 
 } else {
     &["--max-growth", "1.2"]
 };
+
+/// A command that runs in a folder, with the words of a line as its arguments.
+pub(crate) fn command_in(folder: &Path, line: &str) -> Command {
+    let mut command = command(&line.split(' ').collect::<Vec<_>>());
+    command.current_dir(folder);
+    command
+}
+
+/// Asserts the exit code of a command, and a part of its two outputs. Returns both.
+#[track_caller]
+pub(crate) fn assert_output(command: &mut Command, code: i32, part: &str) -> String {
+    let output = command.output().expect("the program runs");
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("text");
+    assert!(
+        output.status.code() == Some(code) && text.contains(part),
+        "{command:?}: {}\n{text}",
+        output.status
+    );
+    text
+}

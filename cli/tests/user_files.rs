@@ -4,12 +4,12 @@
 use std::fs::{self, File, Permissions};
 use std::io::Write as _;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::PathBuf;
+use std::process::Stdio;
 
 use nix::sys::stat::Mode;
 
-use crate::program::{command, project};
+use crate::program::{assert_output, command_in, project};
 
 const WALK: &str = "---- MODULE Walk ----
 EXTENDS Naturals, Ground
@@ -34,25 +34,6 @@ fn walk(name: &str, ground: &str) -> PathBuf {
     project(name, &[("Walk.tla", WALK), ("Walk.cfg", CONFIG), ("Ground.tla", &ground), ("hole.json", "[99]")])
 }
 
-fn command_in(folder: &Path, line: &str) -> Command {
-    let mut command = command(&line.split(' ').collect::<Vec<_>>());
-    command.current_dir(folder);
-    command
-}
-
-/// Asserts the exit code of a command, and a part of its two outputs. Returns both.
-#[track_caller]
-fn assert_run(command: &mut Command, code: i32, part: &str) -> String {
-    let output = command.output().unwrap();
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(
-        output.status.code() == Some(code) && text.contains(part),
-        "{command:?}: {}\n{text}",
-        output.status
-    );
-    text
-}
-
 #[test]
 fn an_output_never_replaces_an_input() {
     let folder = walk("inputs", FROM_FILE);
@@ -69,7 +50,7 @@ fn an_output_never_replaces_an_input() {
         ("prove Walk --emit json=", "Walk.cfg", 2),
     ] {
         let before = fs::read(folder.join(input)).unwrap();
-        assert_run(
+        assert_output(
             &mut command_in(&folder, &format!("{line}{input}")),
             code,
             "it is an input of this command",
@@ -119,8 +100,8 @@ fn a_private_module_in_latin_1_stays_so() {
     fs::write(folder.join("Kettle.tla"), [&head[..], b"Safe == heat <= 100\n====\n"].concat()).unwrap();
     fs::set_permissions(folder.join("Kettle.tla"), Permissions::from_mode(0o600)).unwrap();
 
-    assert_run(&mut command_in(&folder, "translate Kettle"), 0, "translated");
-    assert_run(&mut command_in(&folder, "try Kettle heat>=20 --write"), 0, "Kettle.tla.orig");
+    assert_output(&mut command_in(&folder, "translate Kettle"), 0, "translated");
+    assert_output(&mut command_in(&folder, "try Kettle heat>=20 --write"), 0, "Kettle.tla.orig");
 
     for file in ["Kettle.tla", "Kettle.tla.orig"].map(|name| folder.join(name)) {
         assert!(fs::read(&file).unwrap().starts_with(head));
@@ -144,11 +125,11 @@ fn cached_results_depend_on_the_files_and_variables_that_are_read() {
 
         // The report of the second command comes from the cached model check of the first.
         for line in ["Walk.tla -j 1", "Walk.tla"] {
-            assert_run(&mut prove("99", line), 3, "all 50 states");
+            assert_output(&mut prove("99", line), 3, "all 50 states");
         }
-        assert_run(&mut prove("3", "Walk.tla"), 1, "after 3 steps");
-        assert_run(prove("3", "Walk.tla").env("UNRELATED", "1"), 1, "this report is cached");
-        assert_run(&mut prove("4", "Walk.tla"), 1, "after 4 steps");
+        assert_output(&mut prove("3", "Walk.tla"), 1, "after 3 steps");
+        assert_output(prove("3", "Walk.tla").env("UNRELATED", "1"), 1, "this report is cached");
+        assert_output(&mut prove("4", "Walk.tla"), 1, "after 4 steps");
     }
 }
 
@@ -158,13 +139,13 @@ fn a_checkpoint_depends_on_the_files_and_variables_that_are_read() {
         [(FROM_FILE, "`hole.json` has changed"), (FROM_ENVIRONMENT, "environment variables")]
     {
         let folder = walk("resumed", ground);
-        assert_run(command_in(&folder, START).env("HOLE", "99"), 3, "--max-states");
+        assert_output(command_in(&folder, START).env("HOLE", "99"), 3, "--max-states");
 
         fs::write(folder.join("hole.json"), "[3]").unwrap();
-        assert_run(command_in(&folder, RESUME).env("HOLE", "3"), 2, reason);
+        assert_output(command_in(&folder, RESUME).env("HOLE", "3"), 2, reason);
 
         fs::write(folder.join("hole.json"), "[99]").unwrap();
-        assert_run(
+        assert_output(
             command_in(&folder, RESUME).env("HOLE", "99").env("UNRELATED", "1"),
             0,
             "50 distinct states",
@@ -178,21 +159,21 @@ fn the_step_at_a_limit_sets_its_registers_once() {
     let counting = "Next == Assert(TLCGet(1) = x, \"repeated\") /\\ TLCSet(1, x + 1) /\\";
     fs::write(folder.join("Walk.tla"), WALK.replace("Next ==", counting)).unwrap();
 
-    assert_run(&mut command_in(&folder, START), 3, "--max-states");
-    assert_run(&mut command_in(&folder, RESUME), 0, "50 distinct states");
+    assert_output(&mut command_in(&folder, START), 3, "--max-states");
+    assert_output(&mut command_in(&folder, RESUME), 0, "50 distinct states");
 }
 
 #[test]
 fn a_state_folder_in_use_is_refused() {
     let folder = walk("locked", FIXED);
-    assert_run(&mut command_in(&folder, START), 3, "--max-states");
+    assert_output(&mut command_in(&folder, START), 3, "--max-states");
 
     let lock = File::open(folder.join("kept")).unwrap();
     lock.lock_shared().unwrap();
-    assert_run(&mut command_in(&folder, RESUME), 2, "another search is using it");
+    assert_output(&mut command_in(&folder, RESUME), 2, "another search is using it");
 
     lock.unlock().unwrap();
-    assert_run(&mut command_in(&folder, RESUME), 0, "50 distinct states");
+    assert_output(&mut command_in(&folder, RESUME), 0, "50 distinct states");
 }
 
 #[test]
@@ -200,8 +181,8 @@ fn the_memory_limits_the_size_of_a_data_file() {
     let folder = walk("large", FROM_FILE);
     fs::write(folder.join("hole.json"), format!("[99]{}", " ".repeat(1 << 20))).unwrap();
 
-    assert_run(&mut command_in(&folder, "model-check Walk --memory 128"), 3, "more than 1024 KB");
-    assert_run(&mut command_in(&folder, "model-check Walk --memory 129"), 0, "50 distinct states");
+    assert_output(&mut command_in(&folder, "model-check Walk --memory 128"), 3, "more than 1024 KB");
+    assert_output(&mut command_in(&folder, "model-check Walk --memory 129"), 0, "50 distinct states");
 }
 
 #[test]
@@ -212,8 +193,9 @@ fn a_java_override_is_named() {
     for line in
         ["Walk", "check Walk", "model-check Walk", "model-check Walk --format json", "try Walk", "infer Walk"]
     {
-        assert_run(&mut command_in(&folder, line), 0, "`Ground.class` is ignored");
+        assert_output(&mut command_in(&folder, line), 0, "`Ground.class` is ignored");
     }
-    let text = assert_run(&mut command_in(&folder, "tlc -nowarning Walk"), 255, "`Ground.class` is ignored");
+    let text =
+        assert_output(&mut command_in(&folder, "tlc -nowarning Walk"), 255, "`Ground.class` is ignored");
     assert!(!text.contains("No error has been found"), "{text}");
 }

@@ -74,7 +74,8 @@ pub fn run(args: &Conform, style: Style, supervisor: &Supervisor) -> Result<Outp
     let logs = args.logs.iter().map(|log| open(log)).collect::<Result<Vec<_>>>()?;
     super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
-    let (mut unnamed, mut unchecked) = (UnnamedFacts::default(), Unchecked::default());
+    let mut unnamed = UnnamedFacts::default();
+    let mut unchecked = Unchecked::default();
     let report = match compile(&mut loaded, args, &mut unnamed, &mut unchecked)? {
         Ok(program) => Ok(search(&program, &loaded, logs, args, supervisor)?),
         Err(errors) => Err(errors),

@@ -124,7 +124,7 @@ pub(crate) fn report(loaded: &LoadedModule, semantic_errors: &[Diagnostic]) {
 /// SANY's warning for a stale translation. By its wording, an editor asks before it replaces an edited one.
 fn divergence(loaded: &LoadedModule, file: FileId, module: &str) -> Option<(Span, String)> {
     let is_stale = |it: &&Diagnostic| {
-        [Code("stale-translation"), Code("checksum-mismatch")].contains(&it.code)
+        [engine::omissions::STALE_TRANSLATION, Code("checksum-mismatch")].contains(&it.code)
             && it.primary.span.file == file
     };
     let warnings: Vec<&Diagnostic> = loaded.diagnostics.iter().filter(is_stale).collect();

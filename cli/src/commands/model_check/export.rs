@@ -55,7 +55,8 @@ impl ModelCheckResult {
     fn write_tests(&self, folder: &Path) -> Result<()> {
         let mut cases = Vec::new();
         for (number, walk) in (1..).zip(&self.report.walks) {
-            let (name, text) = (format!("test-{number:03}.itf.json"), pretty(&self.test_case(walk))?);
+            let name = format!("test-{number:03}.itf.json");
+            let text = pretty(&self.test_case(walk))?;
             cases.push(GeneratedFile { name, text, owner: Owner::Command });
         }
         GeneratedFolder::open(folder, "tests")?.write(&cases).map(drop)
