@@ -364,7 +364,7 @@ fn is_assumed(fact: &resolved::Fact) -> bool {
 }
 
 /// Translates a formula of the certificate. Each of its parameters is the last constant of that name in
-/// `scope`.
+/// `scope`, apart from final underscores. Several parameters of one name are the last several, in order.
 fn formula(
     loaded: &Loaded,
     translator: &mut Translator<'_>,
@@ -372,11 +372,11 @@ fn formula(
     scope: &[Term],
 ) -> Result<Term, String> {
     let id = *loaded.formulas.get(text).ok_or_else(|| format!("the formula `{text}` is not loaded"))?;
-    let argument = |param: &Term| {
+    let (mut unused, mut args) = (scope.to_vec(), Vec::new());
+    for param in translator.parameters(id).iter().rev() {
         let name = name_of(param).trim_end_matches('_');
-        let found = scope.iter().rfind(|known| name_of(known).trim_end_matches('_') == name);
-        found.cloned().ok_or_else(|| format!("`{name}` is not a bound variable here"))
-    };
-    let args = translator.parameters(id).iter().map(argument).collect::<Result<Vec<_>, _>>()?;
+        let found = unused.iter().rposition(|known| name_of(known).trim_end_matches('_') == name);
+        args.insert(0, unused.remove(found.ok_or_else(|| format!("`{name}` is not a bound variable here"))?));
+    }
     translator.body(id, &args)
 }

@@ -168,26 +168,32 @@ impl Extension {
     /// Appends an unnamed assumption to a module, and returns the file that holds it.
     fn add_assumption(&mut self, module: usize, text: &str) -> Result<FileId, LoadError> {
         let is_assumption =
-            |kind: &UnitKind| matches!(kind, UnitKind::Assume(ast::Assume { name: None, .. }));
+            |kinds: &[&UnitKind]| matches!(kinds, [UnitKind::Assume(ast::Assume { name: None, .. })]);
         self.add_unit(module, text, &format!("ASSUME\n{text}"), is_assumption)
     }
 
     /// Appends a definition of a formula, which may be `LAMBDA x, y : e`, and returns the file that holds it.
+    /// A text `RECURSIVE F(_) F(x) == e` is a definition itself, which the formulas after it may use.
     fn add_definition(&mut self, module: usize, number: usize, text: &str) -> Result<FileId, LoadError> {
+        if text.starts_with("RECURSIVE ") {
+            let is_recursion =
+                |kinds: &[&UnitKind]| matches!(kinds, [UnitKind::Recursive(_), UnitKind::Operator(_)]);
+            return self.add_unit(module, text, text, is_recursion);
+        }
         let definition = match text.strip_prefix("LAMBDA ").and_then(|rest| rest.split_once(':')) {
             Some((parameters, body)) => format!("CertificateFormula{number}({parameters}) ==\n{body}"),
             None => format!("CertificateFormula{number} ==\n{text}"),
         };
-        self.add_unit(module, text, &definition, |kind| matches!(kind, UnitKind::Operator(_)))
+        self.add_unit(module, text, &definition, |kinds| matches!(kinds, [UnitKind::Operator(_)]))
     }
 
-    /// Appends a declaration that holds a certificate's `text`, if it parses as one unit of the expected kind.
+    /// Appends a declaration that holds a certificate's `text`, if it parses as units of the expected kinds.
     fn add_unit(
         &mut self,
         module: usize,
         text: &str,
         declaration: &str,
-        is_expected: fn(&UnitKind) -> bool,
+        is_expected: fn(&[&UnitKind]) -> bool,
     ) -> Result<FileId, LoadError> {
         let wrapped = format!("---- MODULE Certificate ----\n{declaration}\n====\n");
         let file = self.sources.add("<certificate>", wrapped.as_str());
@@ -196,16 +202,13 @@ impl Extension {
 
         // These could end the module early, so that the report would show text that was not parsed.
         let may_end_module = text.contains(['\n', '\r']) || text.contains("====");
-        match &parsed.value.units[..] {
-            [unit] if is_expected(&unit.kind) && !may_end_module => {
-                self.modules[module].units.push(unit.clone());
-                Ok(file)
-            }
-            _ => Err(LoadError {
-                message: format!("`{text}` is not one formula"),
-                formulas: vec![text.to_owned()],
-            }),
+        let units = parsed.value.units;
+        if may_end_module || !is_expected(&units.iter().map(|unit| &unit.kind).collect::<Vec<_>>()) {
+            let message = format!("`{text}` is not one formula");
+            return Err(LoadError { message, formulas: vec![text.to_owned()] });
         }
+        self.modules[module].units.extend(units);
+        Ok(file)
     }
 }
 

@@ -129,6 +129,6 @@ fn select(parts: &[Part], test: impl Fn(&Part) -> bool) -> Vec<Part> {
 }
 
 /// Whether an operator occurs anywhere in a term, including the bodies of predicates that are not expanded.
-fn mentions(term: &Term, operator: &Op) -> bool {
+pub(crate) fn mentions(term: &Term, operator: &Op) -> bool {
     term.subterms().iter().any(|subterm| subterm.op == *operator)
 }

@@ -1,6 +1,7 @@
 //! Translates the syntax tree, after name resolution, to terms, and expands definitions. Whatever reaches an
 //! unsupported construct is an error (`support`).
 
+mod copies;
 mod opaque;
 mod support;
 
@@ -44,6 +45,8 @@ pub(crate) struct Translator<'a> {
     visibility: Option<opaque::Visibility>,
     /// The recursive functions that are being expanded.
     open: BTreeSet<DefId>,
+    /// The [original](Self::original) of each recursive definition so far. Without this table, each is its own.
+    originals: Option<IndexMap<DefId, DefId>>,
 }
 
 /// All that the translation of a body depends on.
@@ -66,6 +69,7 @@ impl<'a> Translator<'a> {
             n_enabled: 0,
             visibility: None,
             open: BTreeSet::new(),
+            originals: Some(IndexMap::new()),
         }
     }
 
@@ -115,7 +119,8 @@ impl<'a> Translator<'a> {
                     variables.into_iter().map(|variable| Term::leaf(Op::Variable(variable, Time::Now))),
                 );
             }
-            return Ok(Term::new(Op::Symbol(Symbol::Recursive(id.index()), def.name.as_str().into()), args));
+            let original = self.original(id);
+            return Ok(Term::new(self.symbol(original), args));
         }
         if is_state_function
             && !args.is_empty()

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use anyhow::Result;
-use lang::typed::ExprKind;
+use lang::typed::{ExprKind, Module};
 use serde::{Deserialize, Serialize};
 use solver::discharge::Round;
 use untyped::Lemma;
@@ -108,6 +108,13 @@ pub enum Method {
 }
 
 impl StoredProof {
+    /// The name of each of its [sums](Self::sums), with the definition on one line.
+    pub fn sum_definitions(&self, module: &Module) -> Vec<(String, String)> {
+        let definition =
+            |name| Vec::from_iter(infer::sum_definition(module, name).split_whitespace()).join(" ");
+        self.sums.iter().map(|name| (name.clone(), definition(name))).collect()
+    }
+
     /// Whether there is nothing to start from.
     pub fn is_empty(&self) -> bool {
         self.steps.is_empty() && self.wider.is_empty() && !self.has_free_names && !self.has_free_tables

@@ -115,7 +115,8 @@ pub enum Rule {
     /// postcondition on its value, and a measure; they take their arguments by position. The subject `F#2` is
     /// the second recursive definition with the name `F`.
     Signature,
-    /// The recursive definitions with this name are sums or selections, and have the laws of those.
+    /// The recursive definitions with this name are sums or selections, and have the laws of those. A formula
+    /// `RECURSIVE F(_) F(x) == e` adds such a definition to the module.
     Sum,
     /// The formula is about constants, and follows from earlier results. Later hints call it `law` and the subject.
     Law,
@@ -139,6 +140,9 @@ pub struct Tactic {
     pub constants: Vec<String>,
     /// A constant integer that orders the values of the variables.
     pub key: Option<String>,
+    /// The theorem whose conditions the rule counts; empty for the one to prove. By default it counts those of all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
 }
 
 /// A way to establish a fact about all states or steps of the tail, a suffix of a violating behavior.
@@ -208,6 +212,9 @@ pub struct Attempt {
     /// Whether a `CHOOSE` of a greatest or least member has its law, and remainders are left to their axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub laws: bool,
+    /// Whether, with `finiteness`, the image of an injection is as large as its domain.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub injections: bool,
     /// Whether each quantified formula also has a name, so that two copies of it match at once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub names: bool,

@@ -1,6 +1,7 @@
 //! The checker's steps about recursive definitions. Each finds a definition, translates it and the step's
 //! formulas, and applies a rule of [`crate::rules`].
 
+use indexmap::IndexSet;
 use lang::ids::Id;
 use lang::resolved::DefId;
 
@@ -92,10 +93,13 @@ impl<'a> Checker<'a> {
     /// The laws of a step with the rule `sum`, for all definitions with this name. [`rules::fold_laws`] states
     /// the rule.
     pub(super) fn folds(&mut self, name: &str) -> Result<Vec<Statement>, String> {
-        let mut laws = Vec::new();
+        let (mut laws, mut symbols) = (Vec::new(), IndexSet::new());
         for id in self.recursive_definitions(name) {
             let Definition { call, params, body, is_function, .. } = self.definition(id)?;
-            laws.extend(rules::fold_laws(&call, &params, &body, is_function));
+            // Equal copies of a definition share their symbol, and so their laws.
+            if symbols.insert(call.op.clone()) {
+                laws.extend(rules::fold_laws(&call, &params, &body, is_function));
+            }
         }
         if laws.is_empty() { Err(format!("`{name}` is neither a sum nor a selection")) } else { Ok(laws) }
     }

@@ -173,9 +173,14 @@ impl Fold {
             let new = Term::fresh(name_of(&old));
             renaming.insert(old, new);
         }
-        let rename = |term: &Term| substitute(term, &renaming);
+        Self { variables: renaming.values().cloned().collect(), ..self.with(&renaming) }
+    }
+
+    /// The call with other values for some of its variables.
+    pub(super) fn with(&self, values: &IndexMap<Term, Term>) -> Self {
+        let rename = |term: &Term| substitute(term, values);
         Self {
-            variables: renaming.values().cloned().collect(),
+            variables: self.variables.clone(),
             set: rename(&self.set),
             value: rename(&self.value),
             guard: rename(&self.guard),
@@ -193,7 +198,7 @@ impl Fold {
 
 /// Some laws of a fold, which a hint selects together.
 pub(super) struct Laws {
-    /// The first word of their name: `sum`, `order` or `selection`.
+    /// The first word of their name: `sum`, `order`, `update` or `selection`.
     pub(super) kind: &'static str,
     /// The laws, each made by [`law`].
     pub(super) formulas: Vec<Term>,

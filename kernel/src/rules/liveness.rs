@@ -74,9 +74,9 @@ pub(crate) fn liveness(
 fn assumed_facts(statement: &Statement, known: &[Statement]) -> Vec<Fact> {
     let mut facts = Vec::new();
     let lemmas = known.iter().filter(|lemma| !lemma.liveness.is_empty());
-    for theorem in lemmas.flat_map(|lemma| &lemma.theorem).rev() {
+    for (name, theorem) in lemmas.filter_map(|lemma| Some((&lemma.name, lemma.theorem.as_ref()?))).rev() {
         // A fact with a guard is not plain, which keeps a lemma from adding cases and suffixes.
-        let mut fact = Fact::new(theorem);
+        let mut fact = Fact { source: name.clone(), ..Fact::new(theorem) };
         fact.scope.guards.push(truth(true));
         facts.push(fact);
     }

@@ -1,9 +1,11 @@
 //! The laws of a finite sum: a [fold](super::folds) that adds.
 
+use indexmap::IndexMap;
+
 use super::folds::{Fold, Laws, law};
 use crate::logic::{
-    and, arithmetic, at_most, binder, equal, forall, implies, int, is_integer, make, member, not, or,
-    same_number, truth, unary,
+    and, apply, arithmetic, at_most, binder, equal, forall, implies, int, is_integer, make, member, not, or,
+    same_number, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 
@@ -25,7 +27,7 @@ use crate::term::{Op, SetOp, Term};
 /// # Conclusion
 ///
 /// [`Sum::is_number`] and [`Sum::is_bounded`] hold of any call. [`Sum::differs_little`], [`Sum::is_shifted`]
-/// and [`Sum::is_at_most`] hold of any two calls.
+/// and [`Sum::is_at_most`] hold of any two calls, and [`Sum::differs_at`] does for any value too.
 ///
 /// # Soundness
 ///
@@ -39,10 +41,29 @@ pub(super) fn sum_laws(fold: &Fold) -> Vec<Laws> {
         |formula| law(&[&first.fold, &second.fold], &and([first.is_defined(), second.is_defined()]), formula);
 
     let are_related = and([first.differs_little(&second), first.is_shifted(&second)]);
-    vec![
+    let mut laws = vec![
         Laws { kind: "sum", formulas: vec![of_one(first.is_number()), of_two(are_related)] },
         Laws { kind: "order", formulas: vec![of_one(first.is_bounded()), of_two(first.is_at_most(&second))] },
-    ]
+    ];
+
+    let updates: Vec<Term> = first.fold.variables.iter().filter_map(|it| update_law(&first, it)).collect();
+    if !updates.is_empty() {
+        laws.push(Laws { kind: "update", formulas: [vec![of_one(first.is_number())], updates].concat() });
+    }
+    laws
+}
+
+/// [`Sum::differs_at`] for a call, and the same call with `[function EXCEPT ![k] = v]` for one of its variables; none
+/// unless the summand applies that. Only the second call is its trigger, so it does not compare all pairs of sums.
+fn update_law(before: &Sum, function: &Term) -> Option<Term> {
+    let [key, value] = ["k", "v"].map(Term::fresh);
+    let update = make(Op::Except, vec![function.clone(), key.clone(), value.clone()]);
+    let after = Sum { fold: before.fold.with(&IndexMap::from([(function.clone(), update)])) };
+
+    let formula = implies(&and([before.is_defined(), after.is_defined()]), before.differs_at(&after, &key));
+    let variables = [&before.fold.variables[..], &[key, value]].concat();
+    let is_applied = before.fold.piece.subterms().contains(&apply(function, &before.fold.element));
+    is_applied.then(|| forall(&variables, triggered(&after.fold.value, formula)))
 }
 
 /// A call of a fold that adds. Its methods build terms and formulas about that call.
@@ -133,6 +154,13 @@ impl Sum {
         let has_third = and([differs(&a), differs(&b), not(&are_all)]);
         let witnesses = and([not(&equal(&a, &b)), or([has_equation, has_third])]);
         not(&forall(&[a, b], not(&witnesses)))
+    }
+
+    /// If the weights in two sums differ at most for one value, the totals differ as its weights do.
+    fn differs_at(&self, other: &Self, key: &Term) -> Term {
+        let is_covered = |x: &Term| or([equal(x, key), same_number(&self.weight(x), &other.weight(x))]);
+        let rest = |sum: &Self| arithmetic("-", &sum.total(), &sum.weight(key));
+        implies(&and([self.all(is_covered), other.all(is_covered)]), same_number(&rest(self), &rest(other)))
     }
 
     /// If another sum over a range has the same summands from the second on, the totals differ by the first.

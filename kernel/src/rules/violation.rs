@@ -37,6 +37,8 @@ pub(super) struct Fact {
     pub(super) from: usize,
     /// Whether it also holds of all later suffixes.
     pub(super) is_always: bool,
+    /// The name of the lemma that it comes from, or none. It only helps tactics to refer to conditions.
+    pub(super) source: String,
 }
 
 /// Variables with constant domains, and constant formulas that restrict them.
@@ -70,6 +72,8 @@ pub(super) struct Condition {
     pub(super) scope: Scope,
     /// The position of the suffix from which on it holds.
     pub(super) from: usize,
+    /// See [`Fact::source`].
+    pub(super) source: String,
 }
 
 /// The form of a [`Condition`].
@@ -195,15 +199,21 @@ impl Violation {
 
     /// Adds a condition with the scope and the suffix of the fact that states it.
     fn add_condition(&mut self, kind: ConditionKind, cause: Term, effect: &Term, fact: Fact) {
-        let Fact { scope, from, .. } = fact;
-        self.conditions.push(Condition { kind, cause, effect: effect.clone(), scope, from });
+        let Fact { scope, from, source, .. } = fact;
+        self.conditions.push(Condition { kind, cause, effect: effect.clone(), scope, from, source });
     }
 }
 
 impl Fact {
     /// A plain fact about the whole behavior.
     pub(super) fn new(formula: &Term) -> Self {
-        Self { formula: formula.clone(), scope: Scope::default(), from: 0, is_always: false }
+        Self {
+            formula: formula.clone(),
+            scope: Scope::default(),
+            from: 0,
+            is_always: false,
+            source: String::new(),
+        }
     }
 
     /// Another formula, for the same values and suffixes.

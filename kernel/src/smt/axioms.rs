@@ -61,6 +61,7 @@ fn set_axiom(set: &Term, named: &Term, encoding: Encoding) -> Term {
     if encoding.has_finiteness {
         conjuncts.push(match strings(set) {
             Some(members) if encoding.shares => laws::size_on_demand(named, members.len()),
+            _ if encoding.has_injections => and([laws::finiteness(set, named), laws::injection(set, named)]),
             _ => laws::finiteness(set, named),
         });
     }

@@ -42,6 +42,8 @@ pub(crate) struct Encoding {
     pub(super) has_laws: bool,
     /// See [`Attempt::finiteness`].
     pub(super) has_finiteness: bool,
+    /// See [`Attempt::injections`].
+    pub(super) has_injections: bool,
     /// Whether a large value is written once, and is a constant elsewhere.
     pub(super) shares: bool,
     /// See [`Attempt::names`].
@@ -63,6 +65,7 @@ impl Encoding {
             unfolds: attempt.unfold || attempt.simplify,
             has_laws: attempt.laws,
             has_finiteness: attempt.finiteness,
+            has_injections: attempt.injections,
             shares: attempt.simplify,
             names_quantifiers: attempt.names,
             keeps_sets: attempt.sets,

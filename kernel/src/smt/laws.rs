@@ -4,5 +4,5 @@
 mod sizes;
 mod witnesses;
 
-pub(super) use self::sizes::{finiteness, size_on_demand};
+pub(super) use self::sizes::{finiteness, injection, size_on_demand};
 pub(super) use self::witnesses::{has_extreme, has_subset};

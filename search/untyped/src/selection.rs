@@ -1,6 +1,6 @@
 //! The stages of a goal: which hypotheses each attempt selects, and with which settings it queries the solver.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexSet;
 use kernel::certificate::{Attempt, Rule, Triggers};
@@ -380,12 +380,21 @@ impl Selector<'_> {
                 && it.variables.is_subset(read)
                 && it.clause.as_ref().is_some_and(|clause| clause.is_about(&words))
         };
-        let mut clauses: Vec<&Candidate> = self.offered(goal).map(|(_, it)| it).filter(is_relevant).collect();
+        let clauses = self.offered(goal).map(|(_, it)| it).filter(is_relevant);
 
+        // Some variables have hundreds of simple clauses, which must not crowd out those that relate others.
+        let mut counts: BTreeMap<&BTreeSet<usize>, usize> = BTreeMap::new();
         let in_goal = variables(self.induction.formula(goal));
-        clauses.sort_by_key(|it| it.variables.is_disjoint(&in_goal));
-        clauses.truncate(MAX_CLAUSES);
-        clauses
+        let mut ranked = Vec::new();
+        for (position, clause) in clauses.enumerate() {
+            let count = counts.entry(&clause.variables).or_default();
+            *count += 1;
+            ranked.push((clause.variables.is_disjoint(&in_goal), *count, position, clause));
+        }
+        ranked.sort_by_key(|(is_unrelated, count, ..)| (*is_unrelated, *count));
+        ranked.truncate(MAX_CLAUSES);
+        ranked.sort_by_key(|(is_unrelated, _, position, _)| (*is_unrelated, *position));
+        ranked.into_iter().map(|(.., clause)| clause).collect()
     }
 
     fn offered(&self, goal: GoalId) -> impl Iterator<Item = (usize, &Candidate)> {

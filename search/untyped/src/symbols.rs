@@ -12,6 +12,9 @@ use lang::typed::Time;
 /// The symbol of a set of sequences whose length is the size of a set. Only they need the axioms about listings.
 pub const LISTING: &str = "listing";
 
+/// The symbol of a set `{e : x \in S}`.
+pub const IMAGE: &str = "image";
+
 /// The start of the name of a recursion's defining equation. That is a matching loop, which only a guided query survives.
 pub const EQUATION: &str = "equation of ";
 
@@ -33,6 +36,7 @@ fn symbol_name(term: &Term) -> Option<String> {
         Op::Symbol(Symbol::Recursive(_), name) => format!("recursive {name}"),
         Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
         Op::Str(text) => format!("string {text}"),
+        Op::Set(SetOp::Image) => IMAGE.to_owned(),
         Op::Set(SetOp::Sequences) => "Len".to_owned(),
         Op::Set(SetOp::Functions)
             if kernel::last_index(&term.args[0]).is_some_and(|it| it.op == Op::Cardinality) =>

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, Answer, GoalView, Hypothesis, Role};
-use untyped::symbols::{EQUATION, LISTING, is_law_of_order, is_typing, symbols};
+use untyped::symbols::{EQUATION, IMAGE, LISTING, is_law_of_order, is_typing, symbols};
 
 use crate::cores::{Citations, Cores, are_related, definition, have_same_position};
 
@@ -76,7 +76,8 @@ enum Selection {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tactic {
     Plain,
-    /// Like `Plain`, without the axioms that compare the sizes of any two sets, and without the items of selections.
+    /// Like `Plain`, without the laws that compare any two sizes, or any two sums that have a law of updates, and
+    /// without the items of selections.
     Counting,
     /// Like `Members`, after simplification, as in the kernel's own search.
     Simplified,
@@ -104,7 +105,11 @@ impl Tactic {
         }
         let relates_members = ["axiom Pigeonhole", "axiom OneMore", "axiom SubsetSize"].contains(&hypothesis)
             || hypothesis.starts_with("selection ");
-        self != Self::Counting || !relates_members
+        let has_cheaper_law = || {
+            let sum = hypothesis.strip_prefix("sum ");
+            sum.is_some() && goal.hypotheses.iter().any(|it| it.name.strip_prefix("update ") == sum)
+        };
+        self != Self::Counting || !(relates_members || has_cheaper_law())
     }
 }
 
@@ -192,6 +197,9 @@ impl Advisor for Portfolio<'_> {
                     split: false,
                     finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
                     laws: tactic != Tactic::Guards && mentions(goal, using, &["Choose", "%"]),
+                    injections: tactic == Tactic::Plain
+                        && mentions(goal, using, &["Cardinality"])
+                        && mentions(goal, using, &[IMAGE]),
                     unfold: matches!(tactic, Tactic::Unfolded | Tactic::Guided),
                     simplify: tactic == Tactic::Simplified,
                     focus: false,
@@ -272,7 +280,8 @@ fn mentions(goal: &GoalView<'_>, using: &[String], names: &[&str]) -> bool {
 /// Whether a hypothesis is the equation of a recursive definition, or a law of it as a sum or a selection.
 fn is_about_recursion(hypothesis: &Hypothesis) -> bool {
     let name = hypothesis.name.trim_suffix('\'');
-    let recursive = name.strip_prefix("sum ").or_else(|| name.strip_prefix("selection ")).unwrap_or(name);
+    let recursive =
+        ["sum ", "update ", "selection "].iter().find_map(|it| name.strip_prefix(it)).unwrap_or(name);
     symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"))
 }
 

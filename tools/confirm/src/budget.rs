@@ -10,7 +10,7 @@ use engine::driver::Run;
 use crate::pool::QUERY_COST;
 
 /// The least budget, which takes a few seconds. It lets one hard goal have most attempts of the portfolio.
-const LEAST: u64 = 8_000_000;
+const LEAST: u64 = 24_000_000;
 /// The kernel may spend this multiple of the proof's cost.
 const FACTOR: u64 = 2;
 /// The resource units that take as long as generating one obligation, and as inferring one conjunct.
@@ -33,8 +33,7 @@ pub fn default_budget(run: &Run) -> u64 {
     let n_inferred: usize = decomposition.tree.generated_invariants.iter().map(|it| it.conjuncts.len()).sum();
 
     let wanted = FACTOR * (of_queries + of_imports + CONJUNCT_COST * n_inferred as u64);
-    let left = proof.work_left.map_or(u64::MAX, |work| Work::KernelUnit.units_in(work));
-    LEAST.max(wanted.min(left))
+    LEAST + wanted
 }
 
 /// The processor time after which a run with this budget is canceled, for the work that the budget does not count.

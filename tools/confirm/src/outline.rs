@@ -37,6 +37,8 @@ pub struct Outline {
     pub(crate) postconditions: Vec<(String, [String; 2])>,
     /// Those definitions that are sums over sets.
     pub(crate) sums_over_sets: BTreeSet<String>,
+    /// The name and the definition of each sum that inferred invariants use, and that the module lacks.
+    pub(crate) added_sums: Vec<(String, String)>,
     /// The proved theorems, in the order of their proofs.
     pub(crate) theorems: Vec<TheoremOutline>,
     /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
@@ -215,6 +217,7 @@ impl Reader<'_> {
                 .recursive()
                 .map(|id| (self.module.operators[id].name.clone(), measures(id)))
                 .collect(),
+            added_sums: self.proof.stored.sum_definitions(self.module),
             postconditions: program.recursive().flat_map(|id| self.postconditions(id)).collect(),
             sums_over_sets: program
                 .recursive()

@@ -89,7 +89,7 @@ fn formulas(outline: &Outline) -> Vec<String> {
         all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
         all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
     }
-    all.into_iter().cloned().collect()
+    outline.added_sums.iter().map(|(_, definition)| definition).chain(all).cloned().collect()
 }
 
 /// The state of the search in one module.
@@ -123,7 +123,11 @@ impl Search<'_, '_> {
             later_facts: None,
             is_brief: true,
         };
-        for (name, measures) in outline.recursions.iter().collect::<IndexSet<_>>() {
+        for (name, definition) in &outline.added_sums {
+            let _ = self.step(name, Rule::Sum, std::slice::from_ref(definition), brief);
+        }
+        let is_written = |(name, _): &&(String, _)| outline.added_sums.iter().all(|(added, _)| added != name);
+        for (name, measures) in outline.recursions.iter().filter(is_written).collect::<IndexSet<_>>() {
             // The defining equation of a sum over a set would only unfold it without end.
             let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
             let _ = is_sum && outline.sums_over_sets.contains(name)

@@ -4,17 +4,16 @@
 //! the states from some point on, until they are contradictory. A *tactic* is one step of such a proof. The
 //! kernel derives the cases of the violating behavior, its suffixes and its fairness conditions from the
 //! source, in the prover's order. A tactic refers to them by position, so a difference in that order loses
-//! the confirmation and nothing else.
+//! the confirmation and nothing else. The two may know different lemmas, so the conditions of each are counted apart.
 
-use std::collections::BTreeMap;
-
+use indexmap::IndexMap;
 use kernel::certificate::{Tactic, TailRule};
 use lang::ids::Id;
 use lang::print_typed::expr_naming;
 use lang::typed::{Binder, Expr, LocalId, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::decompose::liveness::{
-    Argument, ConditionArgument, ConditionUse, Direction, Order, Rank, Rule, Violation,
+    Argument, Condition, ConditionArgument, ConditionUse, Direction, Order, Rank, Rule, Violation,
 };
 
 /// The tactics for all goals of the theorem with this index.
@@ -23,9 +22,15 @@ pub fn tactics(decomposition: &Decomposition, theorem: usize) -> Vec<Tactic> {
     let mut all = Vec::new();
     for goal in decomposition.tree.liveness.iter().filter(|goal| goal.id.0 == theorem) {
         let Some(proof) = &goal.proof else { continue };
-        let fixed =
-            goal.violation.fixed.iter().map(|it| (it.local, format!("{}_", program.local(it.local).name)));
-        let fixed: Vec<(LocalId, String)> = fixed.collect();
+        // Two quantifiers may bind the same name. The kernel tells such parameters apart by their order.
+        let mut fixed: Vec<(LocalId, String)> = Vec::new();
+        for binder in &goal.violation.fixed {
+            let mut name = format!("{}_", program.local(binder.local).name);
+            while fixed.iter().any(|(_, taken)| *taken == name) {
+                name.push('_');
+            }
+            fixed.push((binder.local, name));
+        }
         let scope =
             Scope(proof.fixed.iter().copied().zip(fixed.iter().map(|(_, name)| name.clone())).collect());
         let fixed = fixed.into_iter().collect();
@@ -37,9 +42,9 @@ pub fn tactics(decomposition: &Decomposition, theorem: usize) -> Vec<Tactic> {
     all
 }
 
-/// The names of the proof's locals that are in scope.
+/// The names of the proof's locals that are in scope, outermost first.
 #[derive(Clone)]
-struct Scope(BTreeMap<LocalId, String>);
+struct Scope(IndexMap<LocalId, String>);
 
 impl Scope {
     /// Makes a text a formula of the certificate, with all names in scope as its parameters.
@@ -70,7 +75,7 @@ struct Writer<'a> {
     violation: &'a Violation,
     /// The names of the Skolem constants of the violating behavior, which are numbered differently from those
     /// of the proof.
-    fixed: BTreeMap<LocalId, String>,
+    fixed: IndexMap<LocalId, String>,
     tactics: Vec<Tactic>,
 }
 
@@ -107,16 +112,14 @@ impl Writer<'_> {
             Rule::Settle(rank) => ("settle", self.settle(rank, scope.clone())),
             Rule::Trap(usage, region) => {
                 let mut scope = scope.clone();
-                let tactic = self.condition(usage, TailRule::Trap(usage.condition), &mut scope);
+                let tactic = self.condition(usage, TailRule::Trap, &mut scope);
                 let formula = region.as_ref().map(|it| scope.close(&self.text(it, &scope.0)));
                 ("trap", Tactic { formula, ..tactic })
             }
-            Rule::Strong(usage) => {
-                ("strong", self.condition(usage, TailRule::Strong(usage.condition), &mut scope.clone()))
-            }
+            Rule::Strong(usage) => ("strong", self.condition(usage, TailRule::Strong, &mut scope.clone())),
             Rule::StrongInOrder(usage, direction) => {
                 let mut scope = scope.clone();
-                let tactic = self.condition(usage, TailRule::Strong(usage.condition), &mut scope);
+                let tactic = self.condition(usage, TailRule::Strong, &mut scope);
                 let key = tactic.variables.first().map(|[name, _]| scope.key(name, *direction));
                 ("strong", Tactic { key, ..tactic })
             }
@@ -151,9 +154,14 @@ impl Writer<'_> {
     }
 
     /// A tactic with a variable for each argument of the fairness condition that ranges over all values.
-    fn condition(&self, usage: &ConditionUse, rule: TailRule, scope: &mut Scope) -> Tactic {
-        let (mut tactic, mut names, mut values) =
-            (Tactic { rule, ..Tactic::default() }, self.fixed.clone(), Vec::new());
+    fn condition(&self, usage: &ConditionUse, rule: fn(usize) -> TailRule, scope: &mut Scope) -> Tactic {
+        let conditions = &self.violation.conditions;
+        let lemma = conditions.get(usage.condition).and_then(Condition::lemma);
+        let position = conditions.iter().take(usage.condition).filter(|it| it.lemma() == lemma).count();
+        let source = Some(lemma.map_or_default(|fact| self.module.facts[fact].name.clone()));
+
+        let mut tactic = Tactic { rule: rule(position), source, ..Tactic::default() };
+        let (mut names, mut values) = (self.fixed.clone(), Vec::new());
         let binders = self.violation.conditions.get(usage.condition).into_iter().flat_map(|it| &it.binders);
         for (binder, argument) in binders.zip(&usage.arguments) {
             let value = match argument {
@@ -178,11 +186,11 @@ impl Writer<'_> {
     }
 
     /// The domain of a variable. The kernel has no unbounded variables, so it gets no value for such a one.
-    fn domain(&self, binder: &Binder, names: &BTreeMap<LocalId, String>) -> String {
+    fn domain(&self, binder: &Binder, names: &IndexMap<LocalId, String>) -> String {
         binder.domain.as_ref().map_or_else(|| "{}".to_owned(), |it| self.text(it, names))
     }
 
-    fn text(&self, expr: &Expr, names: &BTreeMap<LocalId, String>) -> String {
+    fn text(&self, expr: &Expr, names: &IndexMap<LocalId, String>) -> String {
         let name =
             |local: LocalId| names.get(&local).cloned().unwrap_or_else(|| format!("b{}_", local.index()));
         expr_naming(self.module, &name, expr)

@@ -59,6 +59,8 @@ pub(super) struct Arguments {
     constants: Vec<Term>,
     /// The key `k(x)`.
     key: Option<Term>,
+    /// See [`Tactic::source`].
+    source: Option<String>,
 }
 
 /// A [`Condition`] for the arguments of a tactic.
@@ -106,7 +108,7 @@ impl Arguments {
             constants.push(term(constant, &names, Level::Constant)?);
         }
         let key = tactic.key.as_ref().map(|key| term(key, &names, Level::Constant)).transpose()?;
-        Ok(Self { scope, value, constants, key })
+        Ok(Self { scope, value, constants, key, source: tactic.source.clone() })
     }
 
     /// Applies a rule to the tail, which is the suffix at `position`.
@@ -385,8 +387,12 @@ impl Arguments {
         let fits = |condition: &&Condition| {
             condition.from <= position && condition.scope.binders.len() == self.constants.len()
         };
+        let mut counted = tail
+            .conditions
+            .iter()
+            .filter(|it| self.source.as_ref().is_none_or(|source| it.source == *source));
         let Condition { kind, cause, effect, scope, .. } =
-            tail.conditions.get(index).filter(fits).ok_or("there is no such condition")?;
+            counted.nth(index).filter(fits).ok_or("there is no such condition")?;
         let variables = scope.binders.iter().map(|binder| binder.variable.clone());
         let values = variables.zip(self.constants.iter().cloned()).collect();
 

@@ -2,7 +2,7 @@
 
 use indexmap::IndexMap;
 
-use crate::binding::substitute;
+use crate::binding::{open, substitute};
 use crate::logic::{
     and, arithmetic, at_most, binder, cases, equal, implies, int, is_integer, member, or, triggered, truth,
     unary,
@@ -40,6 +40,20 @@ pub(in crate::smt) fn finiteness(set: &Term, named: &Term) -> Term {
         _ => truth(true),
     };
     implies(&premise, and([is_finite(named), about_size]))
+}
+
+/// The size of `{e(x) : x \in S}` if `e` is injective; `TRUE` for any other set. `named` is equal to the set.
+///
+/// - Premises: `S` is finite, and members of `S` with the same `e` are equal.
+/// - Side conditions: none.
+/// - Conclusion: the set has the size of `S`.
+/// - Soundness: `e` is a bijection between the two sets.
+pub(in crate::smt) fn injection(set: &Term, named: &Term) -> Term {
+    let (Op::Set(SetOp::Image), [domain, value]) = (&set.op, &set.args[..]) else { return truth(true) };
+    let is_injective = binder(Op::Forall, domain, |x| {
+        binder(Op::Forall, domain, |y| implies(&equal(&open(value, x), &open(value, y)), equal(x, y)))
+    });
+    implies(&and([is_finite(domain), is_injective]), equal(&size(named), &size(domain)))
 }
 
 /// That a set is finite and has a size. The triggers keep it out of the axioms that compare all counted sets.

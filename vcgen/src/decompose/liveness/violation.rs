@@ -62,6 +62,13 @@ pub struct Condition {
     pub(crate) sources: Vec<Source>,
 }
 
+impl Condition {
+    /// The index of the theorem that it comes from, unless that is the one to prove.
+    pub fn lemma(&self) -> Option<usize> {
+        self.sources.iter().find_map(|it| if let Source::Fact(fact) = it { Some(*fact) } else { None })
+    }
+}
+
 /// The formulas that are progress conditions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConditionKind {
