@@ -1,15 +1,14 @@
 //! Build script: sets the library search path for Z3 and hashes the sources of the pipeline stages.
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 #[path = "build/find_z3.rs"]
 mod find_z3;
 
 /// The sources that turn a module into verification conditions, solver results, model checks and confirmations,
 /// relative to this crate.
-const STAGES: [&str; 10] = [
+const STAGES: [&str; 11] = [
     "../lang",
     "../checker",
     "../kernel",
@@ -18,6 +17,7 @@ const STAGES: [&str; 10] = [
     "../search",
     "../vcgen",
     "../solver",
+    "../verdict",
     "../Cargo.lock",
     "src",
 ];

@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use budget::stop::Stop;
 use engine::attempt::Solving;
 use engine::cache::{Cache, Mode};
-use engine::driver::exit;
-use engine::driver::{self, Run};
-use engine::exit::ExitStatus;
+use engine::driver::{self, Run, search_status};
 use engine::select::Selection;
 use engine::solvers::Backends;
-use engine::stop::Stop;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::discharge::Job;
 use studies::baseline::compare::{
@@ -20,6 +18,7 @@ use studies::baseline::{Baseline, add_medians, file, observe};
 use tests::edits::{KINDS, Kind as Edit, apply_random_edit};
 use tests::{fresh_z3, local_solving, read, read_file, render_run, root, specs, z3};
 use vcgen::vc::{Stage, Vc};
+use verdict::exit::ExitStatus;
 
 /// Solver settings with the given backends and an optional cache.
 fn solving<'a>(cache: Option<&'a Cache>, backends: &'a dyn Backends, stop: &'a Stop) -> Solving<'a> {
@@ -36,7 +35,7 @@ fn observe_module(name: &str, text: &str, solving: &Solving<'_>) -> (Run, Baseli
 /// Records the baseline of a module, which must be proved.
 fn record_baseline(name: &str, text: &str, solving: &Solving<'_>) -> Baseline {
     let (run, mut baseline, jobs) = observe_module(name, text, solving);
-    assert_eq!(exit(&run), ExitStatus::Proved, "{name}: {}", render_run(&run));
+    assert_eq!(search_status(&run), ExitStatus::Proved, "{name}: {}", render_run(&run));
     let all: Vec<String> = jobs.keys().cloned().collect();
     assert!(add_medians(&mut baseline, &all, &jobs, solving), "the run is not interrupted");
     baseline
@@ -48,7 +47,7 @@ fn check_against(old: &Baseline, name: &str, text: &str, solving: &Solving<'_>) 
     let wanted = ids_needing_medians(old, &new);
     assert!(add_medians(&mut new, &wanted, &jobs, solving), "the run is not interrupted");
     let comparison = compare(old, &new, &Thresholds::default());
-    (exit(&run).and(comparison.exit()), comparison)
+    (search_status(&run).and(comparison.exit()), comparison)
 }
 
 /// Returns the subjects of the errors of one kind.

@@ -4,8 +4,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use describe::html;
 use engine::driver::Run;
-use report::html;
 use serde_json::{Value, json};
 use tests::browser::{Browser, Viewport};
 use tests::{Setup, prove, read, read_file, request, root};

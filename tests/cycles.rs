@@ -1,10 +1,10 @@
 //! False twins for circular proofs. Source order does not prevent these: a derivation may assume any theorem.
 
 use engine::driver::Run;
-use engine::verdict::TheoremStatus;
 use tests::{Setup, prove, read, render_run};
 use vcgen::decompose::{Approach, Decomposition, Extras, Premises};
 use vcgen::step_limit::StepLimit;
+use verdict::theorem::TheoremStatus;
 
 fn module(body: &str) -> String {
     format!("---- MODULE M ----\nEXTENDS Integers, Sequences\n{body}\n====\n")

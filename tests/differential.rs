@@ -8,13 +8,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use engine::verdict::TheoremStatus;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Choices, Constant, Instance};
 use eval::value::Value;
 use lang::ids::IdVec;
 use lang::typed::Module;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 use tests::{Setup, prove, read};
+use verdict::theorem::TheoremStatus;
 
 const N_FORMULAS: u64 = 120;
 const N_SIZES: u64 = 100;
@@ -185,15 +187,12 @@ fn int_name(id: usize) -> String {
     }
 }
 
-/// A deterministic xorshift random number generator.
-struct Random(u64);
+/// A seeded random number generator.
+struct Random(SplitMix64);
 
 impl Random {
     fn below(&mut self, n: u64) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 >> 11) % n
+        self.0.random_range(0..n)
     }
     fn small(&mut self) -> i64 {
         i64::try_from(self.below(3)).expect("small")
@@ -591,7 +590,7 @@ fn cardinalities() {
 fn check_formulas(n_formulas: u64, sizes: bool) {
     let mut n_proved = 0;
     for seed in 1..=n_formulas {
-        let random = Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15));
+        let random = Random(SplitMix64::seed_from_u64(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
         let mut generator = Generator { random, next: 1, sequences: false, sizes };
         let formula = generator.formula(3, &[0, 1]);
         let mut seen = [false; 2];
@@ -620,7 +619,7 @@ fn check_formulas(n_formulas: u64, sizes: bool) {
 fn evaluators_agree() {
     let (mut n_evaluated, mut n_asked) = (0, 0);
     for seed in 1..=N_COMPARED {
-        let random = Random(seed.wrapping_mul(0x2545_f491_4f6c_dd1d));
+        let random = Random(SplitMix64::seed_from_u64(seed.wrapping_mul(0x2545_f491_4f6c_dd1d)));
         let sequences = seed % 2 == 0;
         let mut generator = Generator { random, next: 1, sequences, sizes: seed % 5 == 0 };
         let formula = generator.formula(3, &[0, 1]);
@@ -773,7 +772,7 @@ fn reaches_violation(start: &Valuation, actions: &[Action], invariant: &Bool) ->
 fn systems() {
     let mut n_proved = 0;
     for seed in 1..=n_systems(N_SYSTEMS) {
-        let random = Random(seed.wrapping_mul(0xd134_2543_de82_ef95));
+        let random = Random(SplitMix64::seed_from_u64(seed.wrapping_mul(0xd134_2543_de82_ef95)));
         let mut generator = Generator { random, next: 1, sequences: false, sizes: seed % 4 == 0 };
         let actions = [action(&mut generator), action(&mut generator)];
         let id = generator.bind();
@@ -811,7 +810,7 @@ fn systems() {
 fn formulas_about_sequences() {
     let mut n_proved = 0;
     for seed in 1..=N_FORMULAS_ABOUT_SEQUENCES {
-        let random = Random(seed.wrapping_mul(0xa076_1d64_78bd_642f));
+        let random = Random(SplitMix64::seed_from_u64(seed.wrapping_mul(0xa076_1d64_78bd_642f)));
         let mut generator = Generator { random, next: 1, sequences: true, sizes: false };
         let formula = generator.formula(3, &[0, 1]);
         let mut seen = [false; 2];
@@ -841,7 +840,7 @@ fn formulas_about_sequences() {
 fn systems_with_sequences() {
     let mut n_proved = 0;
     for seed in 1..=n_systems(N_SYSTEMS_WITH_SEQUENCES) {
-        let random = Random(seed.wrapping_mul(0xe703_7ed1_a0b4_28db));
+        let random = Random(SplitMix64::seed_from_u64(seed.wrapping_mul(0xe703_7ed1_a0b4_28db)));
         let mut generator = Generator { random, next: 1, sequences: true, sizes: false };
         let actions = [action(&mut generator), action(&mut generator)];
         let id = generator.bind();

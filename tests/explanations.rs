@@ -4,18 +4,18 @@
 use std::path::Path;
 use std::time::Duration;
 
+use budget::stop::Stop;
 use cli::args::ExplanationFormat;
 use cli::commands::Output;
+use describe::explanation::find::{LookupError, find_obligation};
 use engine::attempt::Solving;
 use engine::driver::{Until, front};
 use engine::load::load_text;
-use engine::resources::StageTimes;
-use engine::stop::Stop;
-use report::explanation::find::{LookupError, find_obligation};
 use report::text::Style;
 use tests::{local_solving, read_file, request, root};
 use vcgen::print;
 use vcgen::trail::Rule;
+use verdict::times::StageTimes;
 
 /// Returns the explanation of the obligation that `id` selects, with times removed.
 fn explain_obligation(file: &str, id: &str, format: ExplanationFormat, detail: u8) -> Output {

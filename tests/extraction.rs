@@ -1,8 +1,8 @@
 //! The rules of locality, each on an action that is local and on a twin that is not; and the constructs that
 //! extraction refuses. `cargo xtask systems` compiles and runs extracted code.
 
-use engine::exit::ExitStatus;
 use tests::extract_example;
+use verdict::exit::ExitStatus;
 
 const MODULE: &str = r#"---- MODULE Example ----
 EXTENDS Integers

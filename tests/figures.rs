@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use engine::scope::{Scope, ScopeKind};
 use studies::baseline::Baseline;
 use tests::{assert_up_to_date, read_file, root};
+use verdict::scope::{Scope, ScopeKind};
 
 const BEGIN_SPECS: &str =
     "<!-- specs: written by `cargo xtask bless` from the specs and their baselines -->\n";

@@ -1,7 +1,8 @@
 //! The names that a user chooses cannot clash with those that paxprove generates.
 
-use engine::verdict::{TheoremStatus, TheoremVerdict};
+use engine::statuses::TheoremVerdict;
 use tests::{Setup, prove, read};
+use verdict::theorem::TheoremStatus;
 
 /// Words that paxprove uses in hypothesis labels and obligation ids.
 const GENERATED_NAMES: [&str; 34] = [

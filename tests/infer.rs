@@ -7,15 +7,15 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use annotate::{InferenceOutcome, InferenceResult, infer};
+use budget::stop::{Reason, Stop};
 use engine::attempt::Solving;
-use engine::driver::{Until, exit, read_main};
-use engine::exit::ExitStatus;
-use engine::stop::{Reason, Stop};
+use engine::driver::{Until, read_main, search_status};
 use infer::Options;
 use infer::result::Falsified;
 use tests::inference::{TIME_LIMIT, requested_time_limit, summarize_inference};
 use tests::stripped::{Stripped, strip_invariants};
 use tests::{Setup, files, local_solving, prove, read, read_file, root, specs};
+use verdict::exit::ExitStatus;
 
 /// A lock that a process takes in one step.
 const LOCK: &str = r#"---- MODULE Lock ----
@@ -66,8 +66,8 @@ fn a_lock_needs_one_more_conjunct_and_is_proved_with_it() {
     assert_eq!(need.label.as_ref().expect("a step").action, "Acquire");
     // The prover independently proves the edited module.
     let run = prove(read("Example.tla", &invariant.change.apply(LOCK), &[]), &Setup::default());
-    assert_eq!(exit(&run), ExitStatus::Proved);
-    assert_ne!(exit(&prove(read("Example.tla", LOCK, &[]), &Setup::default())), ExitStatus::Proved);
+    assert_eq!(search_status(&run), ExitStatus::Proved);
+    assert_ne!(search_status(&prove(read("Example.tla", LOCK, &[]), &Setup::default())), ExitStatus::Proved);
 }
 
 #[test]
@@ -90,8 +90,8 @@ fn a_refinement_gets_the_invariant_that_its_steps_need() {
         invariant.conjuncts[0].justification.as_ref().expect("a step that only this conjunct excludes");
     assert_eq!(need.falsified, Falsified::Claim("S!Alone".to_owned()));
     let run = prove(read("Example.tla", &invariant.change.apply(&text), &[]), &Setup::default());
-    assert_eq!(exit(&run), ExitStatus::Proved);
-    assert_ne!(exit(&prove(read("Example.tla", &text, &[]), &Setup::default())), ExitStatus::Proved);
+    assert_eq!(search_status(&run), ExitStatus::Proved);
+    assert_ne!(search_status(&prove(read("Example.tla", &text, &[]), &Setup::default())), ExitStatus::Proved);
 }
 
 #[test]
@@ -313,7 +313,7 @@ fn the_edit_imports_required_standard_modules() {
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(invariant.change.text.contains("LOCAL INSTANCE Sequences"), "{}", invariant.change.text);
     let run = prove(read("Example.tla", &invariant.change.apply(&lock), &[]), &Setup::default());
-    assert_eq!(exit(&run), ExitStatus::Proved);
+    assert_eq!(search_status(&run), ExitStatus::Proved);
 }
 
 #[test]
@@ -353,7 +353,10 @@ fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     assert!(variables.iter().any(|id| answer.module.variables[*id].name == "n"));
     // The prover independently proves the lemmas, and the theorem that they imply.
     let edited = answer.lemmas.expect("an edit").apply(&text).replace("THEOREM Hard", "\\*");
-    assert_eq!(exit(&prove(read("Example.tla", &edited, &[]), &Setup::default())), ExitStatus::Proved);
+    assert_eq!(
+        search_status(&prove(read("Example.tla", &edited, &[]), &Setup::default())),
+        ExitStatus::Proved
+    );
 }
 
 /// The circuit has no ill-defined steps, so the counterexample comes from mutated states.
@@ -434,5 +437,8 @@ THEOREM Safe == Init /\ [][Next]_<<used, last, twice>> => [](~twice)
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(invariant.change.text.contains("IsFiniteSet(used)"), "{}", invariant.change.text);
     let infinite = invariant.change.apply(names).replace("used = {}", "used = Nat");
-    assert_eq!(exit(&prove(read("Example.tla", &infinite, &[]), &Setup::default())), ExitStatus::Undecided);
+    assert_eq!(
+        search_status(&prove(read("Example.tla", &infinite, &[]), &Setup::default())),
+        ExitStatus::Undecided
+    );
 }

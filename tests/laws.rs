@@ -1,8 +1,8 @@
 //! Evaluates the prover's laws with the reference interpreter, over small sets and a range of integers.
 
 use checker::{Model, Task, Value};
-use engine::model_check::{Prepared, prepare};
 use lang::config::Config;
+use project::model_check::{Prepared, prepare};
 use tests::{read, root};
 
 /// The groups of a module like [`vcgen::LAWS`] that do not evaluate to true.

@@ -5,13 +5,13 @@ mod random;
 mod rules;
 
 use engine::driver::{Front, Run};
-use engine::verdict::TheoremStatus;
 use kernel::certificate::{Rule, Step, Tactic};
 use kernel::check::Kernel;
 use tests::confirmation::{Everything, TestSolver};
 use tests::{Setup, prove};
 use vcgen::decompose::{Approach, decompose_within};
 use vcgen::step_limit::StepLimit;
+use verdict::theorem::TheoremStatus;
 
 /// Proves a module with the liveness proofs of an approach and no others.
 fn prove_with(mut front: Front, approach: &Approach) -> Run {
@@ -37,9 +37,9 @@ fn status(run: &Run, name: &str) -> TheoremStatus {
 fn is_confirmed(run: &Run, name: &str) -> bool {
     let decomposition = run.front.decomposition.as_ref().expect("a module without errors");
     let plan = decomposition.tree.theorems.iter().find(|plan| plan.name == name).expect("the theorem");
-    let liveness = confirm::tactics::tactics(decomposition, plan.fact);
+    let liveness = engine::confirm::tactics::tactics(decomposition, plan.fact);
     // The kernel has no sorts, so it needs the type invariants that the prover takes for granted.
-    let types = confirm::type_invariants::type_invariants(&decomposition.program.module);
+    let types = engine::confirm::type_invariants::type_invariants(&decomposition.program.module);
     let formulas: Vec<String> = liveness.iter().flat_map(Tactic::formulas).chain(&types).cloned().collect();
     let step = |rule, formulas| Step {
         subject: name.to_owned(),
@@ -51,8 +51,8 @@ fn is_confirmed(run: &Run, name: &str) -> bool {
     };
     let steps =
         [step(Rule::AuxiliaryInduction, types), Step { liveness, ..step(Rule::Induction, Vec::new()) }];
-    let source = confirm::source(&run.front);
-    let mut kernel = Kernel::new(&source, [].into(), &TestSolver, &confirm::triggers::Selective);
+    let source = engine::kernel_source::source(&run.front);
+    let mut kernel = Kernel::new(&source, [].into(), &TestSolver, &untyped::triggers::Selective);
     let report = kernel.module(&run.front.ast.name.text, &formulas, &mut |checker| {
         for step in &steps {
             // The report has the outcome.

@@ -23,7 +23,6 @@ mod reports;
 mod scale;
 mod search;
 mod second;
-mod session;
 mod stdlib;
 mod texts;
 mod ui;

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use budget::stop::{Reason, Stop};
+use describe::mutate::{MutationResults, render_text};
 use engine::attempt::Solving;
 use engine::load::{LoadedModule, load, load_text};
-use engine::stop::{Reason, Stop};
-use report::mutate::{MutationResults, render_text};
 use solver::backend::{Backend, Limits};
 use studies::mutate::run::{
     Fate, MutantResult, MutationOptions, MutationTarget, prepare_target, run_mutants,

@@ -2,9 +2,9 @@
 //! on infinite sets. Any of them may fail to give a value, but no two may give different ones.
 
 use checker::{Model, Named, Task, Value, interpret};
-use engine::model_check::{Prepared, prepare};
 use lang::config::Config;
 use lang::resolve::{UnparsedNames, resolve};
+use project::model_check::{Prepared, prepare};
 use tests::random_specs::Random;
 use tests::untyped::evaluate::{Evaluator, Moment};
 use tests::untyped::model::UntypedModel;

@@ -4,15 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use describe::graph::{arcs, dot, grid, layered, svg};
+use describe::html;
+use describe::picture::matrix::{Matrix, matrices};
+use describe::picture::tree::{Leaf, TreeNode};
+use describe::picture::{Picture, graphs, picture};
 use engine::driver::Run;
 use lang::typed::{Expr, ExprKind, LocalId};
-use report::graph::{arcs, dot, grid, layered, svg};
-use report::html;
-use report::picture::matrix::{Matrix, matrices};
-use report::picture::tree::{Leaf, TreeNode};
-use report::picture::{Picture, graphs, picture};
 use tests::{Setup, prove, read, read_file, request, root};
-
 use vcgen::alpha::{self, Key};
 use vcgen::print::SharedPrinter;
 
@@ -75,7 +74,7 @@ fn sorted<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
 #[test]
 fn each_obligation_that_was_tried_is_a_leaf_once() {
     for run in runs() {
-        let picture = picture(&run, &request());
+        let picture = picture(&run, &tests::verdict_of(&run), &request());
         let found = all_leaves(&picture);
         assert_eq!(sorted(found.iter().map(|leaf| leaf.id.as_str())), sorted(attempted_ids(&run)));
         for branch in &picture.tree {
@@ -106,7 +105,7 @@ fn assert_tallies(branch: &TreeNode) {
 fn each_obligation_of_an_invariant_is_in_one_cell() {
     let mut n_matrices = 0;
     for run in runs() {
-        let picture = picture(&run, &request());
+        let picture = picture(&run, &tests::verdict_of(&run), &request());
         let leaves: Vec<&Leaf> = all_leaves(&picture);
         for matrix in &picture.matrices {
             n_matrices += 1;
@@ -129,16 +128,16 @@ fn each_obligation_of_an_invariant_is_in_one_cell() {
     assert!(n_matrices >= 6, "{n_matrices}");
 }
 
-fn cells(matrix: &Matrix) -> impl Iterator<Item = &report::picture::matrix::Cell> {
+fn cells(matrix: &Matrix) -> impl Iterator<Item = &describe::picture::matrix::Cell> {
     matrix.rows.iter().flat_map(|row| row.cells.iter().flatten())
 }
 
 #[test]
 fn success_marks_match_the_verdicts() {
     for run in runs() {
-        let picture = picture(&run, &request());
+        let picture = picture(&run, &tests::verdict_of(&run), &request());
         let verdicts = run.proof.as_ref().map(|proof| &proof.verdicts);
-        let is_verified = verdicts.is_some_and(engine::verdict::Verdicts::is_verified);
+        let is_verified = verdicts.is_some_and(engine::statuses::Verdicts::is_verified);
         assert_eq!(picture.conclusion.mood == "good", is_verified, "{}", picture.file);
         let all = all_leaves(&picture);
         for cell in picture.matrices.iter().flat_map(cells).filter(|cell| cell.is_needed) {
@@ -159,7 +158,7 @@ fn success_marks_match_the_verdicts() {
 fn dependency_edges_are_backed_by_unsat_cores() {
     let (name, spec) = spec("specs/voting.pax");
     let run = run(&name, &spec, &Setup::default());
-    let picture = picture(&run, &request());
+    let picture = picture(&run, &tests::verdict_of(&run), &request());
     let leaves = all_leaves(&picture);
     assert!(!picture.helps.is_empty());
     for graph in &picture.helps {
@@ -186,7 +185,7 @@ fn dependency_edges_are_backed_by_unsat_cores() {
 
 /// Counts the elements of a page that have this id.
 fn n_ids(page: &str, id: &str) -> usize {
-    page.matches(&format!("id=\"{}\"", report::graph::escape_xml(id))).count()
+    page.matches(&format!("id=\"{}\"", describe::graph::escape_xml(id))).count()
 }
 
 #[test]
@@ -312,7 +311,7 @@ fn a_small_page_matches_its_snapshots() {
     let page = html::render(std::slice::from_ref(&run), &request()).unwrap();
     insta::with_settings!({prepend_module_to_snapshot => false, snapshot_path => "picture"}, {
         insta::assert_snapshot!("outline", outline(&page));
-        insta::assert_snapshot!("picture", summarize_picture(&picture(&run, &request())));
+        insta::assert_snapshot!("picture", summarize_picture(&picture(&run, &tests::verdict_of(&run), &request())));
     });
 }
 
@@ -379,7 +378,7 @@ fn write_branch(branch: &TreeNode, level: usize, out: &mut String) {
 fn frame_obligations_add_little_to_the_page_size() {
     let n = 24;
     let run = run("Wide.pax", &wide_module(n), &Setup::default());
-    let picture = picture(&run, &request());
+    let picture = picture(&run, &tests::verdict_of(&run), &request());
     let n_obligations = all_leaves(&picture).len();
     assert!(n_obligations > n * n, "{n_obligations}");
     let page = html::render(std::slice::from_ref(&run), &request()).unwrap();

@@ -5,11 +5,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use engine::driver::Run;
-use engine::driver::exit;
-use engine::exit::ExitStatus;
-use engine::verdict::ObligationVerdict;
+use engine::driver::{Run, search_status};
+use engine::statuses::ObligationVerdict;
 use tests::{Setup, files, prove, read, read_file, render_run, root};
+use verdict::exit::ExitStatus;
 
 /// Budget for the obligations of an instantiating module.
 const RLIMIT: u32 = 1_000_000;
@@ -42,7 +41,7 @@ fn proved_assumptions(run: &Run) -> BTreeSet<String> {
 fn instances_of_adob_inherit_its_safety() {
     for name in ["adob", "benign", "byzantine", "benign_printed"] {
         let run = run("adob", name, &spec("adob", name), &[]);
-        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
+        assert_eq!(search_status(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
     }
 }
 
@@ -59,7 +58,7 @@ fn schemes_prove_the_assumptions_of_adore() {
         }
         n_schemes += 1;
         let run = run("adore", &name, &read_file(&path), &SCHEME_OBLIGATIONS);
-        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
+        assert_eq!(search_status(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
         assert!(assumed.is_subset(&proved_assumptions(&run)), "{name}: {:?}", proved_assumptions(&run));
     }
     assert_eq!(n_schemes, 7);
@@ -88,7 +87,7 @@ fn quorums_that_are_too_small_are_not_proved() {
         let source = spec(folder, name);
         assert_eq!(source.matches(from).count(), 1, "{name}: {from}");
         let run = run(folder, name, &source.replace(from, to), &SCHEME_OBLIGATIONS);
-        let status = exit(&run);
+        let status = search_status(&run);
         let is_open = matches!(status, ExitStatus::Undecided | ExitStatus::Refuted);
         assert!(is_open, "{name} with {to}: {status:?}\n{}", render_run(&run));
     }
@@ -107,5 +106,5 @@ fn unproved_theorems_are_not_inherited() {
         front,
         &Setup { rlimit: Some(200_000), may_redecompose: false, may_retry: false, ..Setup::default() },
     );
-    assert_eq!(exit(&run), ExitStatus::Undecided, "{}", render_run(&run));
+    assert_eq!(search_status(&run), ExitStatus::Undecided, "{}", render_run(&run));
 }

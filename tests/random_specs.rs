@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use engine::driver::Run;
-use engine::verdict::ObligationVerdict;
+use engine::statuses::ObligationVerdict;
 use tests::cross_check::{CrossCheckStats, SampleSizes, cross_check, never_false};
 use tests::random_specs::spec;
 use tests::{Setup, prove, read};

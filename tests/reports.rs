@@ -3,17 +3,20 @@
 
 use std::time::Duration;
 
-use engine::driver::exit;
-use engine::exit::ExitStatus;
-use report::text::{Style, render};
-use tests::{Setup, prove, read, request};
+use engine::driver::search_status;
+use report::text::{Printed, Style, render};
+use tests::{Setup, prove, read, verdict_of};
+use verdict::exit::ExitStatus;
 
 /// Proves a module and returns its text report and exit status.
 fn report(module: &str) -> (String, ExitStatus) {
     let text = format!("---- MODULE Example ----\nEXTENDS Integers\n{module}====\n");
     let setup = Setup { search: Some(Duration::from_secs(60)), rlimit: Some(100_000), ..Setup::default() };
     let run = prove(read("Example.pax", &text, &[]), &setup);
-    (render(&run, &request(), Style { is_colored: false, detail: 1 }), exit(&run))
+    (
+        render(&verdict_of(&run), &Printed::default(), Style { is_colored: false, detail: 1 }),
+        search_status(&run),
+    )
 }
 
 /// Asserts that the fragments occur in `text` in the given order.

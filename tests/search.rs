@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use engine::driver::{Run, exit};
-use engine::exit::ExitStatus;
-use engine::verdict::TheoremStatus;
+use engine::driver::{Run, search_status};
 use solver::backend::{Backend, Check, Limits, SolverError};
 use tests::{Setup, prove, read, read_file, render_run, root, z3};
 use vcgen::lower::budget;
 use vcgen::vc::{Stage, Vc};
+use verdict::exit::ExitStatus;
+use verdict::theorem::TheoremStatus;
 
 /// A time limit so long that only the deterministic limits, on SAT conflicts and on states, end a search.
 const SEARCH: Option<Duration> = Some(Duration::from_secs(600));
@@ -44,7 +44,7 @@ fn a_false_obligation_and_the_theorems_it_blocks_never_get_the_full_budget() {
         "{}",
         render_run(&run)
     );
-    assert_ne!(exit(&run), ExitStatus::Proved);
+    assert_ne!(search_status(&run), ExitStatus::Proved);
     // The blocked theorem may have a proof of its own, and gets the moderate round for that.
     assert_eq!(largest.load(Ordering::Relaxed), budget::USUAL);
 }
@@ -62,7 +62,7 @@ fn prove_counters(next: &str, invariant: &str) -> Run {
 fn a_bug_is_reported_with_its_trace() {
     let run = prove_counters("Step", "x \\in Nat /\\ y \\in Nat /\\ y < 1");
     let report = render_run(&run);
-    assert_eq!(exit(&run), ExitStatus::Refuted, "{report}");
+    assert_eq!(search_status(&run), ExitStatus::Refuted, "{report}");
     assert!(report.starts_with("error[violated]: invariant "), "{report}");
     assert!(report.contains("is violated after 2 steps") && report.contains("y: 0 \u{2192} 1"), "{report}");
 }
@@ -71,7 +71,7 @@ fn a_bug_is_reported_with_its_trace() {
 fn a_weak_invariant_is_reported_with_a_counterexample_to_induction() {
     let run = prove_counters("x < 3 /\\ Step", "x \\in Nat /\\ y \\in Nat /\\ y # 2");
     let report = render_run(&run);
-    assert_eq!(exit(&run), ExitStatus::Undecided, "{report}");
+    assert_eq!(search_status(&run), ExitStatus::Undecided, "{report}");
     assert!(report.starts_with("error[not-inductive]"), "{report}");
     assert!(report.contains("counterexample to induction") && !report.contains("violated"), "{report}");
 }
@@ -80,9 +80,9 @@ fn a_weak_invariant_is_reported_with_a_counterexample_to_induction() {
 fn only_a_stuttering_disjunct_may_be_dead() {
     let invariant = "x \\in Nat /\\ y \\in Nat";
     let stuttering = prove_counters("Step \\/ (x < 0 /\\ UNCHANGED <<x, y>>)", invariant);
-    assert_eq!(exit(&stuttering), ExitStatus::Proved, "{}", render_run(&stuttering));
+    assert_eq!(search_status(&stuttering), ExitStatus::Proved, "{}", render_run(&stuttering));
     let changing = prove_counters("Step \\/ (x < 0 /\\ x' = 0 /\\ UNCHANGED y)", invariant);
-    assert_eq!(exit(&changing), ExitStatus::Vacuous, "{}", render_run(&changing));
+    assert_eq!(search_status(&changing), ExitStatus::Vacuous, "{}", render_run(&changing));
 }
 
 #[test]
@@ -118,14 +118,14 @@ fn hypotheses_about_unrelated_variables_are_left_out() {
         )
     };
     let run = prove(read("Many.tla", &module("> 0"), &[]), &Setup::default());
-    assert_eq!(exit(&run), ExitStatus::Proved, "{}", render_run(&run));
+    assert_eq!(search_status(&run), ExitStatus::Proved, "{}", render_run(&run));
     let decomposition = run.front.decomposition.as_ref().expect("the module has no errors");
     let mut obligations = decomposition.tree.obligations.iter();
     let step = obligations.find(|it| it.id.contains(".step.") && it.closed.is_none()).expect("a query");
     let n_lowered = vcgen::lower::lower(&decomposition.program, step).hypotheses.len();
     assert!(step.hypotheses.len() > names.len() && n_lowered < 6, "{n_lowered}");
     let weak = Setup { may_redecompose: false, ..Setup::default() };
-    assert_ne!(exit(&prove(read("Many.tla", &module("< 2"), &[]), &weak)), ExitStatus::Proved);
+    assert_ne!(search_status(&prove(read("Many.tla", &module("< 2"), &[]), &weak)), ExitStatus::Proved);
 }
 
 #[test]

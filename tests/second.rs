@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
+use budget::stop::Stop;
 use engine::attempt::Solving;
 use engine::driver::{Run, Until, front, prove};
 use engine::load::load_text;
 use engine::recheck::recheck;
-use engine::resources::StageTimes;
 use engine::select::Selection;
-use engine::stop::Stop;
 use lang::typed::{Expr, ExprKind};
 use solver::cvc5::Cvc5;
 use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
 use studies::stability::stability;
 use tests::{fresh_z3, local_solving, read_file, root};
+use verdict::times::StageTimes;
 
 /// Timeout per query. On an idle machine a query takes milliseconds.
 const TIMEOUT: Duration = Duration::from_secs(60);

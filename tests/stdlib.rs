@@ -1,9 +1,9 @@
 //! The standard modules: their theorems can be cited, and their definitions have the expected values.
 
-use engine::driver::exit;
-use engine::exit::ExitStatus;
-use engine::verdict::TheoremStatus;
+use engine::driver::search_status;
 use tests::{Setup, prove, read, render_run, root};
+use verdict::exit::ExitStatus;
+use verdict::theorem::TheoremStatus;
 
 mod values;
 
@@ -65,7 +65,7 @@ fn false_quorum_intersection_properties_are_not_proved() {
         );
         let setup = Setup { rlimit: Some(RLIMIT), ..Setup::default() };
         let run = prove(read("Example.pax", &module, &[]), &setup);
-        assert_ne!(exit(&run), ExitStatus::Proved, "{claim}");
-        assert_ne!(exit(&run), ExitStatus::Usage, "{claim}:\n{}", render_run(&run));
+        assert_ne!(search_status(&run), ExitStatus::Proved, "{claim}");
+        assert_ne!(search_status(&run), ExitStatus::Usage, "{claim}:\n{}", render_run(&run));
     }
 }

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use engine::load::{LoadedModule, load_from};
-use engine::texts::Text;
 use lang::diag::Severity;
 use lang::print;
+use project::texts::Text;
 use tests::{read, read_file, root};
 
 /// The cells of each row of the table that is marked `name` on a page of the reference.
@@ -51,7 +51,16 @@ fn files_are_decoded_as_documented() {
     let little: Vec<u8> = units.iter().flat_map(|unit| unit.to_le_bytes()).collect();
     let big: Vec<u8> = units.iter().flat_map(|unit| unit.to_be_bytes()).collect();
     let latin: Vec<u8> = module.chars().map(|letter| u8::try_from(u32::from(letter)).unwrap()).collect();
-    let windows = [&latin[..], b"\x93quoted\x94"].concat();
+    let in_comments = module.split('\u{e9}').map(str::as_bytes).collect::<Vec<_>>();
+    let in_comments = [
+        in_comments[0],
+        b"\xe9",
+        in_comments[1],
+        "\u{e9}".as_bytes(),
+        in_comments[2],
+        b"\x93",
+        in_comments[3],
+    ];
     let marked = |mark: &[u8], text: &[u8]| [mark, text].concat();
     let mixed = module.replacen('\n', "\r\n", 2).replacen("TRUE", "TRUE \\* \r    ", 1);
     let ends = |end: &str| module.replace('\n', end).into_bytes();
@@ -63,8 +72,8 @@ fn files_are_decoded_as_documented() {
             vec![marked(b"\xFF\xFE", &little), marked(b"\xFE\xFF", &big)],
         ),
         ("UTF-16 without a byte order mark", vec![little, big]),
-        ("Latin-1", vec![latin]),
-        ("Windows-1252", vec![windows]),
+        ("Latin-1 or another encoding, in comments", vec![in_comments.concat()]),
+        ("the same in a string or a name", vec![latin, b"---- MODULE M ----\nA == 1 \xe9\n====".to_vec()]),
         (
             "LF, CR, CRLF or mixed line endings",
             vec![ends("\n"), ends("\r"), ends("\r\n"), mixed.into_bytes()],
@@ -86,10 +95,6 @@ fn files_are_decoded_as_documented() {
             let remarks: Vec<&str> = Some(code(remark)).filter(|code| !code.is_empty()).into_iter().collect();
             assert_eq!(codes, remarks, "{saved}");
             assert_eq!(print::module(&loaded.root) == expected, taken != "nothing", "{saved}");
-            if taken != "written" && !remarks.is_empty() && taken != "nothing" {
-                let name = taken.split(',').next().unwrap();
-                assert!(loaded.diagnostics[0].message.ends_with(&format!("read as {name}")), "{saved}");
-            }
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Snapshots of rendered diagnostics. `examples/error_pages.rs` has those of the pages in `docs/errors`.
 
-use engine::verdict::TheoremStatus;
 use tests::{Setup, prove, read, read_file, render_run, root};
+use verdict::theorem::TheoremStatus;
 
 /// One run reports all independent errors, whichever stage finds them, and no follow-on errors.
 #[test]

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use engine::verdict::TheoremStatus;
 use tests::untyped::claims::{RandomModule, constant_theorem, instance, system, with_unions};
 use tests::untyped::leaks::leak;
 use tests::{Setup, load_untyped, prove, read, render_run};
+use verdict::theorem::TheoremStatus;
 
 /// Default numbers of random modules.
 const N_THEOREMS: usize = 50;

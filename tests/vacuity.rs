@@ -1,10 +1,10 @@
 //! Vacuity checks: for each kind of finding, one module that triggers it and one that does not.
 
-use engine::verdict::TheoremStatus;
+use describe::vacuity::VacuityRun;
 use lang::diag::Diagnostic;
-use report::vacuity::VacuityRun;
 use studies::vacuity::{VacuityKind, VacuityResult};
 use tests::{Setup, prove, prove_and_check_vacuity, read, read_file, root};
+use verdict::theorem::TheoremStatus;
 
 /// Builds a module with the variables `x` and `y`.
 fn system(body: &str) -> String {
@@ -374,7 +374,7 @@ fn findings_for_the_specs_match_their_snapshots() {
         let lines: Vec<String> = vacuity
             .findings()
             .iter()
-            .map(|finding| report::short::format_diagnostic(&vacuity.run.front.sources, finding))
+            .map(|finding| report::diagnostics::format_diagnostic(&vacuity.run.front.sources, finding))
             .collect();
         insta::with_settings!({ snapshot_path => "vacuity", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(name, lines.join("\n"));

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use engine::driver::exit;
-use engine::verdict::TheoremStatus;
+use engine::driver::search_status;
 use solver::backend::{Answer, Backend, SolverError, UnknownReason};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::worker::{Subprocess, WorkerCommand};
 use tests::{Setup, prove, read, render_run, root};
+use verdict::theorem::TheoremStatus;
 
 /// Two theorems, neither of which rewriting alone proves.
 const MODULE: &str = "---- MODULE Example ----
@@ -30,7 +30,7 @@ fn check_answer(answer: &Result<Answer, SolverError>, code: u8) {
         Box::new(Scripted::default().when(|_, stage| stage.tier != u8::MAX, answer.clone()))
     };
     let run = prove(read("Example.pax", MODULE, &[]), &Setup { make_backend: &make, ..Setup::default() });
-    assert_eq!(exit(&run).code(), code, "{answer:?}:\n{}", render_run(&run));
+    assert_eq!(search_status(&run).code(), code, "{answer:?}:\n{}", render_run(&run));
     let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert_eq!(verdicts.is_verified(), code == 0);
 }
@@ -38,7 +38,7 @@ fn check_answer(answer: &Result<Answer, SolverError>, code: u8) {
 /// Checks the exit code and the status of each theorem, using Z3.
 fn check(text: &str, only: &[&str], code: u8, statuses: &[TheoremStatus]) {
     let run = prove(read("Example.pax", text, &[]), &Setup { only, ..Setup::default() });
-    assert_eq!(exit(&run).code(), code, "{text}\n{}", render_run(&run));
+    assert_eq!(search_status(&run).code(), code, "{text}\n{}", render_run(&run));
     let verdicts = run.proof.map(|proof| proof.verdicts);
     let found = verdicts.iter().flat_map(|verdicts| &verdicts.theorems).map(|verdict| verdict.status.clone());
     assert_eq!(found.collect::<Vec<_>>(), statuses, "{text}");
@@ -91,14 +91,14 @@ fn a_worker_that_dies_proves_nothing() {
             Box::new(Subprocess::new(command.clone(), Arc::new(AtomicBool::new(false))))
         };
         let run = prove(read("Example.pax", MODULE, &[]), &Setup { make_backend: &make, ..Setup::default() });
-        assert_eq!(exit(&run).code(), 3, "{program}:\n{}", render_run(&run));
+        assert_eq!(search_status(&run).code(), 3, "{program}:\n{}", render_run(&run));
     }
 }
 
 #[test]
 fn an_interrupted_run_proves_nothing() {
     let run = prove(read("Example.pax", MODULE, &[]), &Setup { is_stopped: true, ..Setup::default() });
-    assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
+    assert_eq!(search_status(&run).code(), 3, "{}", render_run(&run));
 }
 
 #[test]
@@ -139,7 +139,7 @@ THEOREM Never == Spec => [](vote \in [Node -> Value \cup {None}] /\ \A v \in Val
 ";
     let run =
         prove(read("Example.pax", text, &[]), &Setup { only: &["Never.step.next.2"], ..Setup::default() });
-    assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
+    assert_eq!(search_status(&run).code(), 3, "{}", render_run(&run));
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn an_unproved_lemma_blocks_only_its_users() {
 fn a_tuple_length_inferred_from_another_theorem_is_listed() {
     let length = "LEMMA Length == <<N[1]>> \\in {N} \\/ TRUE\nLEMMA First == N[1] \\in Int";
     let run = prove(read("Example.pax", &module(length), &[]), &Setup::default());
-    assert_eq!(exit(&run).code(), 0);
+    assert_eq!(search_status(&run).code(), 0);
     let assumed = &run.front.typed.as_ref().expect("no errors").implicit_assumptions;
     let of_first = assumed
         .iter()
@@ -193,7 +193,7 @@ fn finiteness_is_not_assumed_if_it_is_a_goal_or_contradicted() {
     for more in [claimed, contradicted] {
         let end = read("Example.pax", &format!("{counts}{more}====\n"), &[]);
         let run = prove(end, &Setup::default());
-        assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
+        assert_eq!(search_status(&run).code(), 3, "{}", render_run(&run));
         let verdicts = run.proof.expect("a proof attempt").verdicts;
         assert!(verdicts.theorems.iter().all(|verdict| verdict.status != TheoremStatus::Proved));
     }
@@ -237,7 +237,7 @@ fn an_error_in_an_extended_module_is_refused() {
         let text =
             format!("---- MODULE Example ----\nEXTENDS Integers, {name}\nLEMMA First == 1 + 1 = 2\n====\n");
         let run = prove(read("Example.pax", &text, std::slice::from_ref(&folder)), &Setup::default());
-        exit(&run).code()
+        search_status(&run).code()
     };
     assert_eq!(extended("Sound"), 0);
     // Its lemma adds a set to a number, and is not proved.
@@ -251,7 +251,7 @@ fn a_theorem_of_an_extended_module_counts() {
     let folder = root().join("tests/verdicts");
     let text = "---- MODULE Example ----\nEXTENDS Integers, Wrong\nLEMMA First == 1 + 1 = 2\n====\n";
     let run = prove(read("Example.pax", text, &[folder]), &Setup::default());
-    assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
+    assert_eq!(search_status(&run).code(), 3, "{}", render_run(&run));
 }
 
 #[test]
@@ -310,7 +310,7 @@ fn a_proved_obligation_with_a_counterexample_is_an_internal_error() {
     let search = Some(Duration::from_secs(60));
     let setup = Setup { make_backend: &make, search, ..Setup::default() };
     let run = prove(read("Example.pax", &text, &[]), &setup);
-    assert_eq!(exit(&run).code(), 70, "{}", render_run(&run));
+    assert_eq!(search_status(&run).code(), 70, "{}", render_run(&run));
     let parent = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("bundle");
     let folder = cli::bundle::write_bundle(&parent, &run, None, "{}").expect("a writable folder");
     let problem = fs::read_to_string(folder.join("problem.txt")).expect("a description");

@@ -34,7 +34,7 @@ pub use conform::Conform;
 pub use conjuncts::{AnswerFormat, Conjuncts, Try};
 pub use eval::Eval;
 pub use extract::Extract;
-pub use kernel::{Confirm, KernelOptions};
+pub use kernel::{Confirm, KernelOptions, Waiver};
 pub use model_check::{DeadlockPolicy, DotStyle, ModelCheck};
 pub use prove::Prove;
 pub use translate::Translate;
@@ -418,6 +418,9 @@ pub struct Merge {
     /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
+    /// Whether a proof counts without the kernel.
+    #[command(flatten)]
+    pub waiver: Waiver,
     /// Output options.
     #[command(flatten)]
     pub output: OutputOptions,
@@ -458,6 +461,12 @@ pub struct List {
     /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
+    /// Search for a proof first, and list its obligations, which may be those of the kernel or of inferred invariants
+    #[arg(long)]
+    pub proof: bool,
+    /// Cache options.
+    #[command(flatten)]
+    pub caching: CacheOptions,
 }
 
 /// Arguments of `show`.
@@ -558,6 +567,9 @@ pub struct Report {
     /// Cache options.
     #[command(flatten)]
     pub caching: CacheOptions,
+    /// Whether a proof counts without the kernel.
+    #[command(flatten)]
+    pub waiver: Waiver,
     /// Write the HTML report to this file
     #[arg(long, value_name = "OUT.html")]
     pub html: PathBuf,
@@ -656,6 +668,9 @@ pub struct Infer {
     /// The output format
     #[arg(long, value_enum, default_value_t = Format::Human)]
     pub format: Format,
+    /// Whether a proof counts without the kernel.
+    #[command(flatten)]
+    pub waiver: Waiver,
     /// Cache options.
     #[command(flatten)]
     pub caching: CacheOptions,

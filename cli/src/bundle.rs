@@ -6,10 +6,9 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use engine::attempt;
 use engine::driver::Run;
-use engine::files;
-use engine::identity;
+use engine::{attempt, identity};
+use project::files;
 use vcgen::obligation::ObligationKind;
 
 /// Writes a bundle for a run with internal errors into a new subfolder of `parent`, and returns its path.

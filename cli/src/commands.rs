@@ -42,21 +42,18 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use ::report::text::Style;
 use anyhow::Result;
-use engine::exit::ExitStatus;
-use engine::load;
-use engine::omissions;
-use engine::wording::listed;
+use engine::{load, omissions};
 use lang::ast::Module;
 use lang::diag::{Code, Diagnostic};
 use lang::source::SourceMap;
-
-use sanitize::sanitize_for_terminal;
 use tracing_subscriber::fmt::time::uptime;
 use tracing_subscriber::prelude::*;
+use verdict::exit::ExitStatus;
+use verdict::wording::listed;
 
 use crate::args::{Cli, Color, Command, Global};
-use crate::progress::signal;
 use crate::supervisor::Supervisor;
+use sanitize::sanitize_for_terminal;
 
 static HAS_LOST_OUTPUT: AtomicBool = AtomicBool::new(false);
 
@@ -73,13 +70,13 @@ pub struct Output {
 pub fn run(cli: Cli) -> ExitStatus {
     // `SIGUSR1` requests a progress report. It must not terminate any of our processes, including solver
     // workers.
-    let _ = signal::status_request_flag();
+    let _ = platform::terminal::status_request_flag();
     if let Some(Command::SolveWorker) = cli.command {
         return worker::run();
     }
     // An editor or an agent opens modules that the user has never looked at.
     if !matches!(cli.command, Some(Command::Lsp(_) | Command::Mcp)) {
-        engine::grants::grant(&cli.global.allow_env, &cli.global.allow_read);
+        project::grants::grant(&cli.global.allow_env, &cli.global.allow_read);
     }
     if cli.global.verbose > 1 {
         log_to_stderr();
@@ -109,7 +106,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Merge(args)) => merge::run(args, style, supervisor),
         Some(Command::Translate(args)) => Ok(translate::run(args, style)),
         Some(Command::Check(args)) => check::run(args, style),
-        Some(Command::List(args)) => list::run(args, style),
+        Some(Command::List(args)) => list::run(args, style, supervisor),
         Some(Command::Show(args)) => show::run(args, style),
         Some(Command::Explain(args)) => explain::run(args, style, supervisor),
         Some(Command::Table(args)) => table::run(args, style, supervisor),

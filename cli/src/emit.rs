@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
 use engine::driver::Front;
-use engine::exit::ExitStatus;
-use engine::files::{self, SourceEdit, WriteMode};
+use project::files::{self, SourceEdit, WriteMode};
+use verdict::exit::ExitStatus;
 
 use crate::args::{Emit, ReportFormat, ReportOptions};
 

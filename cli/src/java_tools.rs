@@ -40,7 +40,7 @@ pub fn run_if_asked() -> Option<u8> {
         _ => return None,
     };
 
-    engine::grants::grant_everything();
+    project::grants::grant_everything();
     let exit_code = run(name, arguments).unwrap_or_else(|error| {
         print(&format!("Error: {error:#}"));
         FAILURE

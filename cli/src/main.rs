@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use allocator as _;
 use cli::args::{Cli, Command};
-use engine::resources::allow_huge_pages;
+use platform::memory::allow_huge_pages;
 
 pub(crate) fn main() -> ExitCode {
     // The first allocations would take several huge pages. `model-check` allows them when a search is large.

@@ -5,7 +5,6 @@
 
 pub mod board;
 pub(crate) mod events;
-pub mod signal;
 
 use std::io::{self, IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,14 +13,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
+use budget::clock::Stopwatch;
+use engine::event::{Event, Phase};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::args::{Global, ProgressMode};
 use crate::commands::is_dumb_terminal;
 use crate::supervisor::Supervisor;
 use board::StatusBoard;
-use budget::clock::Stopwatch;
-use engine::event::{Event, Phase};
 use events::Event as Line;
 
 /// The interval at which the bar is redrawn and the signal flag is polled.
@@ -128,7 +127,7 @@ impl ProgressWatcher {
             bar,
         });
         supervisor.set_progress(&shown);
-        let status_requested = signal::status_request_flag();
+        let status_requested = platform::terminal::status_request_flag();
         let ticking = Arc::clone(&shown);
         let mut pace = LineSchedule::default();
         let ticker = Ticker::new(move || ticking.tick(&status_requested, &mut pace));
@@ -362,7 +361,7 @@ impl ProgressCounter {
     /// Creates a counter for `n_all` items.
     pub fn new(form: ProgressForm, n_all: usize) -> Self {
         let bar = bar(form, n_all);
-        let status_requested = signal::status_request_flag();
+        let status_requested = platform::terminal::status_request_flag();
         let (shown, start) = (bar.clone(), Instant::now());
         let ticker = Ticker::new(move || {
             if status_requested.swap(false, Ordering::Relaxed) {

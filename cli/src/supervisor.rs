@@ -14,10 +14,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
 use budget::clock::Stopwatch;
-use engine::exit::ExitStatus;
+use budget::stop::{Reason, Stop};
 use engine::options::Options;
-use engine::resources::memory_kb;
-use engine::stop::{Reason, Stop};
+use platform::memory::resident_kb;
+use verdict::exit::ExitStatus;
 
 use crate::args::Global;
 use crate::commands::{Output, print_output};
@@ -244,7 +244,7 @@ impl CurrentWork {
         if busy > time {
             return Some(Reason::Time);
         }
-        let Some(now) = memory_kb().filter(|now| *now > most - most / 8) else {
+        let Some(now) = resident_kb().filter(|now| *now > most - most / 8) else {
             stop.end_shortage();
             return None;
         };
@@ -257,7 +257,7 @@ impl CurrentWork {
     /// Whether paxprove takes a quarter more memory than it may. Until then, it has time to report its results.
     fn is_far_beyond_memory(&self) -> bool {
         self.limits
-            .zip(memory_kb())
+            .zip(resident_kb())
             .is_some_and(|(limits, now)| now > limits.memory_kb + limits.memory_kb / 4)
     }
 

@@ -271,11 +271,11 @@ fn every_format_shows_added_assumptions() {
         assert!(shows(module, &["--format", format]), "{format}");
         assert!(!shows(&stated, &["--format", format]), "{format}");
     }
-    let quiet = "note: added `ASSUME Count \\in Int` for `T`\nPROVED: 1 theorem for any `Count`; 1 assumption added\n";
+    let quiet = "note: added `ASSUME Count \\in Int` for `T`\nPROVED: 1 theorem for any `Count`; 1 assumption added; the kernel's check was skipped\n";
     assert_eq!(prove(&folder, module, &["-q", "--no-kernel"]), (0, quiet.to_owned()));
     assert_eq!(
         prove(&folder, &stated, &["-q", "--no-kernel"]),
-        (0, "PROVED: 1 theorem for any `Count`\n".to_owned())
+        (0, "PROVED: 1 theorem for any `Count`; the kernel's check was skipped\n".to_owned())
     );
     let (file, page) = (write_module(&folder, "Example", module), folder.join("page.html"));
     assert_eq!(run(&["report", file.to_str().unwrap(), "--html", page.to_str().unwrap()]).0, 0);
@@ -294,7 +294,7 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_ignored() {
     ] {
         write_module(&folder, "Base", &format!("Integers\nCONSTANT N\n{assumption}"));
         for head in [format!("Integers\nCONSTANT N\n{assumption}"), "Base".to_owned()] {
-            assert_outcome(&folder, &format!("{head}\n{}", theorem(1)), &[], 0, "a conjunct of");
+            assert_outcome(&folder, &format!("{head}\n{}", theorem(1)), &["--no-kernel"], 0, "a conjunct of");
             assert_outcome(
                 &folder,
                 &format!("{head}\n{}", theorem(2)),

@@ -258,7 +258,7 @@ fn results_are_exported_evicted_and_imported() {
     assert_eq!((collected.code, fixture.files().len()), (0, 0), "{collected:?}");
     let imported = fixture.run(&["cache", "import", "archive"]);
     assert!(imported.out.starts_with(&format!("imported {n_answers} results")), "{imported:?}");
-    assert_eq!(fixture.prove(&["--cache", "enforce"]).code, 0);
+    assert_eq!(fixture.prove(&["--cache", "enforce", "--no-kernel"]).code, 0);
     assert_eq!(fixture.run(&["cache", "import", "Example.pax"]).code, 2);
 }
 
@@ -277,8 +277,8 @@ fn cached_cores_are_tried_first_after_an_edit() {
 #[test]
 fn merged_shards_equal_an_unsharded_run() {
     let fixture = Fixture::new("shards");
-    let whole = fixture.prove(&["--cache", "off", "--no-kernel"]);
-    let json = fixture.prove(&["--cache", "off", "--no-kernel", "--format", "json"]);
+    let whole = fixture.prove(&["--cache", "off"]);
+    let json = fixture.prove(&["--cache", "off", "--format", "json"]);
     for index in 1..=4 {
         let run = fixture.prove(&[
             "--cache",
@@ -330,7 +330,7 @@ fn json_without_measurements(text: &str) -> serde_json::Value {
 fn merge_reports_an_unproved_obligation_of_one_shard() {
     let fixture = Fixture::new("failing-shard");
     fixture.write_module(&SOUND.replace("N + 1 > 5", "N + 1 > 500"));
-    let whole = fixture.prove(&["--cache", "off", "--no-kernel"]);
+    let whole = fixture.prove(&["--cache", "off"]);
     let mut codes = Vec::new();
     for index in 1..=3 {
         let run = fixture.prove(&[

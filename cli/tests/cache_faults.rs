@@ -10,6 +10,9 @@ use std::process::{Child, Command, Output, Stdio};
 use std::thread;
 use std::time::Duration;
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
+
 use crate::program::empty_folder;
 
 /// True invariants, a false invariant and a lemma: about twenty verification conditions with mixed verdicts.
@@ -57,15 +60,12 @@ const FAULTS: [Fault; 7] = [
     Fault::FullDisk,
 ];
 
-/// A deterministic xorshift random number generator.
-struct Random(u64);
+/// A seeded random number generator.
+struct Random(SplitMix64);
 
 impl Random {
     fn below(&mut self, bound: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        usize::try_from(self.0 >> 33).expect("31 bits") % bound.max(1)
+        self.0.random_range(0..bound.max(1))
     }
 }
 
@@ -182,14 +182,14 @@ fn inject_fault(fault: Fault, folder: &Path, cache_dir: &Path, random: &mut Rand
 
 #[test]
 fn no_fault_changes_a_verdict() {
-    run_trials("each", FAULTS.len(), Random(0x9e37_79b9_7f4a_7c15));
+    run_trials("each", FAULTS.len(), Random(SplitMix64::seed_from_u64(1)));
 }
 
 #[test]
 #[ignore = "ci: more random trials"]
 fn no_further_trial_changes_a_verdict() {
     let wanted = std::env::var("PAXPROVE_TRIALS").ok().and_then(|text| text.parse().ok());
-    run_trials("further", wanted.unwrap_or(2 * FAULTS.len()), Random(0x2545_f491_4f6c_dd1d));
+    run_trials("further", wanted.unwrap_or(2 * FAULTS.len()), Random(SplitMix64::seed_from_u64(2)));
 }
 
 fn run_trials(name: &str, n_trials: usize, mut random: Random) {

@@ -29,7 +29,7 @@ fn collector(name: &str, config: &str) -> PathBuf {
 fn each_caveat_has_a_line_and_the_last_line_counts_them() {
     let never_taken = "caveat: the model check never took `Drop`";
     let cases: [(&str, &[&str], &str); 3] = [
-        ("Lossy = TRUE", &[], "`Lossy = TRUE`"),
+        ("Lossy = TRUE", &[], "`Lossy = TRUE`; the kernel's check was skipped"),
         ("Lossy = FALSE CHECK_DEADLOCK FALSE", &[never_taken], "; 1 caveat"),
         ("Lossy = FALSE", &[never_taken, "caveat: warning: deadlock after 2 steps"], "; 2 caveats"),
     ];
@@ -51,7 +51,7 @@ fn each_caveat_has_a_line_and_the_last_line_counts_them() {
 fn a_format_with_one_line_has_the_caveats_in_it() {
     let folder = collector("short", "Lossy = FALSE CHECK_DEADLOCK FALSE INVARIANT Typed");
     let (code, text) = run_in(&folder, &["M.tla", "--no-kernel", "--format", "short"]);
-    assert!(code == 0 && text.ends_with("`Lossy = FALSE`; the model check never took `Drop`\n"), "{text}");
+    assert!(code == 0 && text.ends_with("was skipped; the model check never took `Drop`\n"), "{text}");
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn a_long_scope_and_its_assumptions_move_before_the_last_line() {
 
     assert!(code == 0 && last.chars().count() <= MAX_LAST_LINE, "{text}");
     assert!(last.starts_with("PROVED: 1 theorem for all sizes of `ParticipantsOfRegion1`"), "{text}");
-    assert!(last.ends_with(" more, with 1 assumption; 1 caveat"), "{text}");
+    assert!(last.ends_with(" more, with 1 assumption; the kernel's check was skipped; 1 caveat"), "{text}");
 }
 
 #[test]

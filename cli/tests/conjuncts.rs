@@ -85,7 +85,10 @@ fn saved_conjuncts_are_judged_again_and_prove_the_model() {
     assert_eq!(fs::read_to_string(folder.join("Tickets.tla.orig")).unwrap(), TICKETS);
 
     let (code, text) = run_in(&folder, &["try", "Tickets", "-q"]);
-    assert_eq!((code, text.as_str()), (0, "PROVED: 1 property and 4 conjuncts for all sizes of `Client`\n"));
+    assert!(
+        code == 0 && text.contains("PROVED: 1 property and 4 conjuncts for all sizes of `Client`; "),
+        "{text}"
+    );
     assert_eq!(run_in(&folder, &["Tickets"]).0, 0);
 }
 

@@ -66,7 +66,7 @@ fn the_github_step_summary_is_appended() {
     let rows: Vec<&str> = text.lines().filter(|line| line.starts_with("| Example ")).collect();
     assert_eq!(rows.len(), 2);
     assert!(
-        rows[0].starts_with("| Example | PROVED: 2 theorems for any `N` | 2 of 2 proved | 2 Z3 | rlimit "),
+        rows[0].starts_with("| Example | PROVED: 2 theorems for any `N`; the kernel's check was skipped | 2 of 2 proved | 2 Z3 | rlimit "),
         "{text}"
     );
     let cells = rows[0].split(" | ").count();

@@ -54,7 +54,7 @@ fn modules_are_found_in_the_parent_directory() {
 #[test]
 fn modules_are_found_in_the_folders_of_the_nearest_path_file() {
     let project = crate::program::empty_folder("path-file");
-    let write = |name: &str, text: &str| engine::files::write(&project.join(name), text).unwrap();
+    let write = |name: &str, text: &str| project::files::write(&project.join(name), text).unwrap();
     let prove = |folder: &str, file: &str| crate::program::run_in(&project.join(folder), &[file]).0;
 
     write("a/b/Root.tla", "---- MODULE Root ----\nEXTENDS Shared\nTHEOREM Claim\n====\n");

@@ -45,7 +45,9 @@ fn write_produces_a_proved_module_and_a_backup() {
         assert_eq!(code, 0, "{output}");
         assert!(
             output.contains(MISSING)
-                && output.ends_with("PROVED: with 1 more conjunct, for all sizes of `Proc`\n"),
+                && output.ends_with(
+                    "PROVED: with 1 more conjunct, for all sizes of `Proc`; confirmed by the kernel\n"
+                ),
             "{output}"
         );
         assert_eq!(fs::read_to_string(format!("{file}.orig")).expect("a copy"), text);
@@ -120,7 +122,7 @@ fn json_and_short_formats_report_the_conjuncts() {
     assert_eq!(
         short,
         format!(
-            "{file}: conjunct: {MISSING}\n{file}: PROVED: with 1 more conjunct, for all sizes of `Proc`\n"
+            "{file}: conjunct: {MISSING}\n{file}: PROVED: with 1 more conjunct, for all sizes of `Proc`; confirmed by the kernel\n"
         )
     );
 }

@@ -7,8 +7,8 @@ use std::path::Path;
 
 use serde_json::json;
 
-use crate::default_kernel::HALF_CONFIRMED;
 use crate::false_proofs::{CHECK_INV, write_model};
+use crate::gate::HALF_CONFIRMED;
 use crate::program::{folder, module, paxprove, run};
 
 const COUNTER: &str = r"CONSTANT N
@@ -74,7 +74,7 @@ fn a_theorem_without_a_rule_in_the_kernel_is_proved_but_not_confirmed() {
         3,
         "kernel: confirmed 1 of 2 theorems; not confirmed: Hard\nNOT CONFIRMED",
     );
-    assert_outcome(&[file, "--kernel", "--format", "short"], 3, "warning[not-confirmed]");
+    assert_outcome(&[file, "--kernel", "--format", "short"], 3, "error[not-confirmed]");
     let (_, json) = run(&[file, "--kernel", "--format", "json"]);
     assert!(json.contains("\"kernel\"") && !json.contains("\"verified\": true"), "{json}");
 }

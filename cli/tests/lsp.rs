@@ -254,7 +254,9 @@ fn saving_proves_the_document_and_marks_results() {
     };
     let markers = editor.wait_for(MARKERS, is_proved);
     assert_eq!(markers[0], URI);
-    editor.wait_for("$/progress", |found| found["value"]["message"] == "PROVED: 1 theorem for this model");
+    editor.wait_for("$/progress", |found| {
+        found["value"]["message"] == "PROVED: 1 theorem for this model; confirmed by the kernel"
+    });
     editor.end();
 }
 

@@ -623,3 +623,31 @@ fn a_lasso_has_its_loop_in_json_and_itf() {
     assert_eq!((code, &report["violated"]["loop"]), (1, &expected));
     assert_eq!((&report["trace"]["loop"], &report["violated"]["confirmed"]), (&1.into(), &true.into()));
 }
+
+#[test]
+fn the_options_of_a_search_need_no_configuration() {
+    use crate::program::{assert_output, command_in, project};
+
+    let text = "---- MODULE Ring ----
+EXTENDS Integers
+CONSTANT P
+VARIABLES n, p
+Spec == n = 0 /\\ p \\in P /\\ [][n' = (n + 1) % 3 /\\ p' = p]_<<n, p>>
+THEOREM Small == Spec => [](n \\in 0..2)
+Tiny == n < 2
+====";
+    let folder = project("unconfigured", &[("Ring.tla", text)]);
+    let check = |options: &str| command_in(&folder, &format!("model-check Ring.tla --size P=2 {options}"));
+
+    for options in
+        ["--dot graph", "--dump states", "--depth-first", "--continue", "--checkpoint 9 --state-dir kept"]
+    {
+        assert_output(&mut check(options), 0, "NOTHING VIOLATED in any of 6 states");
+        assert_output(&mut check(&format!("{options} --check Tiny")), 1, "VIOLATED: Tiny");
+    }
+    assert_output(&mut check("--dump states"), 0, "");
+    assert_eq!(
+        std::fs::read_to_string(folder.join("states")).expect("the states").matches("State ").count(),
+        6
+    );
+}

@@ -169,7 +169,8 @@ fn a_stored_proof_needs_no_new_query_however_the_path_is_typed() {
     assert_eq!(cached(&folder, &["M", "--no-kernel"]).0, 0);
 
     for path in ["M", "./M.tla", "cache/../M.tla"] {
-        let (code, text) = run_in(&folder, &[path, "--cache", "enforce", "--cache-dir", "cache"]);
+        let (code, text) =
+            run_in(&folder, &[path, "--cache", "enforce", "--cache-dir", "cache", "--no-kernel"]);
         assert_eq!(code, 0, "{path}: {text}");
         assert_eq!(cached(&folder, &["try", path]).0, 0, "{path}");
     }

@@ -1,10 +1,10 @@
 //! Compatibility with releases: the files in `tests/releases/`, which they wrote, open whole, and their
-//! options and JSON fields still exist.
+//! documented commands and JSON fields still exist.
 
 use std::fs;
 use std::path::PathBuf;
 
-use clap::CommandFactory as _;
+use clap::Parser as _;
 use cli::args::Cli;
 use serde_json::Value;
 
@@ -80,7 +80,8 @@ fn the_saved_results_of_another_solver_are_not_used() {
 
     let saved = empty_folder("steps").join("steps.run").display().to_string();
     succeed("68341876", &["prove", "specs/SquaresProof.tla", "--require-steps", "--save", &saved]);
-    let asks_the_solver = |run: &str| succeed("68341876", &["merge", run, "-vv"]).contains("kernel query");
+    let asks_the_solver =
+        |run: &str| succeed("68341876", &["merge", run, "-vv", "--no-kernel"]).contains("kernel query");
     assert!(asks_the_solver("steps.run") && !asks_the_solver(&saved));
 }
 
@@ -266,35 +267,11 @@ fn a_constant_that_is_its_own_model_value_is_reported() {
 }
 
 #[test]
-fn commands_keep_their_options() {
-    let mut root = Cli::command();
-    root.build();
-
-    for release in &RELEASES[1..] {
-        for line in read(release, "flags.txt").lines() {
-            let (name, options) = line.split_once(": ").expect("a command with its options");
-            let args: Vec<&str> = name.split(' ').chain(["--help"]).collect();
-            let help = succeed(release, &args);
-
-            // The help omits the options that have no effect on a command.
-            let command =
-                name.split(' ').fold(&root, |it, name| it.find_subcommand(name).expect("a command"));
-            let accepted: Vec<&str> = command.get_arguments().filter_map(clap::Arg::get_long).collect();
-
-            let listed: Vec<&str> = help.split(|c: char| !c.is_alphanumeric() && c != '-').collect();
-            for option in options.split(' ') {
-                let is_kept = listed.contains(&option) || accepted.contains(&option.trim_start_matches('-'));
-                assert!(is_kept, "{release}: `{name}` has lost `{option}`");
-            }
-        }
-    }
-}
-
-/// The tests build and run the example, so a program that was written against a release works too.
-#[test]
-fn the_embedding_example_is_that_of_the_releases() {
-    let example = fs::read_to_string(root().join("engine/examples/embedding.rs")).expect("the example");
-    for release in &RELEASES[2..] {
-        assert_eq!(example, read(release, "embedding.rs"));
+fn the_commands_in_the_documents_of_the_last_release_are_accepted() {
+    let commands = read("68341876", "commands.txt");
+    assert!(commands.lines().count() > 100);
+    for line in commands.lines() {
+        let parsed = Cli::try_parse_from(shlex::split(line).expect("a command line"));
+        assert!(parsed.as_ref().err().is_none_or(|error| !error.use_stderr()), "{line}: {parsed:?}");
     }
 }

@@ -32,7 +32,10 @@ fn report(file: &str) -> Value {
 fn assert_scope(file: &str, scope: &str, phrase: &str) {
     assert_eq!(report(file)["theorems"][0]["scope"], scope);
     let (_, text) = run(&[file, "--search", "0", "--no-kernel"]);
-    assert_eq!(text.lines().last(), Some(format!("PROVED: 1 theorem {phrase}").as_str()));
+    assert_eq!(
+        text.lines().last(),
+        Some(format!("PROVED: 1 theorem {phrase}; the kernel's check was skipped").as_str())
+    );
 }
 
 /// Asserts the scope of a collector under each assumption.

@@ -47,7 +47,9 @@ Inv == x # {avoided}"
 
     let (code, text) = prove(5_000, 7, "10");
     assert!(
-        code == 0 && text.contains("(1 obligation, model-check)") && text.ends_with("for this model\n"),
+        code == 0
+            && text.contains("(1 obligation, model-check)")
+            && text.ends_with("by a complete search, which is no proof\n"),
         "{text}"
     );
 

@@ -7,8 +7,7 @@ use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use budget::clock::Stopwatch;
-
-use crate::stop::Stop;
+use budget::stop::Stop;
 
 /// The watchdog allows this multiple of the work as processor time.
 const WATCHDOG_FACTOR: u32 = 2;

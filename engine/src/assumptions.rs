@@ -20,8 +20,9 @@ use vcgen::obligation::TypePremise;
 use self::text::StatedAssumptions;
 pub use self::text::is_about_module;
 use crate::driver::{Front, Run};
-use crate::verdict::checks::{CheckKind, Failure, SideCheck};
-use crate::verdict::{TheoremStatus, Verdicts};
+use crate::statuses::Verdicts;
+use crate::statuses::checks::{CheckKind, Failure, SideCheck};
+use verdict::theorem::TheoremStatus;
 
 /// An implicit assumption that some theorems need, and that was not added.
 #[derive(Clone, Debug)]

@@ -15,7 +15,9 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use budget::Work;
+use budget::stop::Stop;
 use eval::samples::Samples;
+use project::files;
 use solver::backend::{Limits, SolverError, UnknownReason};
 use solver::discharge::{
     CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, discharge,
@@ -26,16 +28,15 @@ use vcgen::obligation::{
 };
 use vcgen::program::Program;
 use vcgen::vc::{Stage, Vc};
+use verdict::times::StageTimes;
 
 use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
 use crate::conjuncts::Judged;
 use crate::driver::Front;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
-use crate::files;
-use crate::resources::{StageTimes, timed};
+use crate::resources::timed;
 use crate::solvers::Backends;
-use crate::stop::Stop;
 use crate::vacuity::witness;
 use crate::written::StepOptions;
 
@@ -442,7 +443,7 @@ fn attempt_batch(
 
 /// The name of the theorem that an obligation belongs to, or of another root of the tree.
 pub(crate) fn theorem_name(tree: &ProofTree, obligation_idx: ObligationIdx) -> &str {
-    &tree.nodes[crate::verdict::root_node(tree, tree.obligations[obligation_idx].node)].path
+    &tree.nodes[crate::statuses::root_node(tree, tree.obligations[obligation_idx].node)].path
 }
 
 /// Removes the stages after the cheap ones. Returns whether there were any.

@@ -25,8 +25,8 @@ use std::time::Duration;
 use anyhow::Result;
 use solver::canonical::Key;
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
+use verdict::wording::counted;
 
-use crate::wording::counted;
 use entry::Entry;
 use folder::CacheFolder;
 use spot_check::{Origin, SpotChecker};
@@ -289,7 +289,12 @@ impl Cache {
 
     /// The text stored under `name` by [`Self::store_report`], if the mode allows skipping the solver.
     pub fn report(&self, name: &str) -> Option<String> {
-        let is_used = matches!(self.mode, Mode::Read | Mode::Rw) && self.shared.is_none();
+        (self.mode != Mode::Enforce).then(|| self.kernel_results(name)).flatten()
+    }
+
+    /// The same for the results of the kernel's check, without which an enforced cache could prove nothing.
+    pub(crate) fn kernel_results(&self, name: &str) -> Option<String> {
+        let is_used = matches!(self.mode, Mode::Read | Mode::Rw | Mode::Enforce) && self.shared.is_none();
         let stored = self.folder.memo(name).ok()?.filter(|_| is_used)?;
         String::from_utf8(entry::verify_checksum(REPORT, &stored).ok()?.to_vec()).ok()
     }

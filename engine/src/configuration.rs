@@ -21,9 +21,9 @@ use lang::source::{FileId, Span};
 
 pub(crate) use self::command_line::configure;
 pub use self::command_line::{ApalacheOptions, NO_FILE};
-use crate::files::{self, InputKind};
 use crate::load::{LoadedModule, has_theorem};
-use crate::wording::listed;
+use project::files::{self, InputKind};
+use verdict::wording::listed;
 
 /// The extensions of modules, in the order in which they are tried.
 const MODULE_EXTENSIONS: [&str; 2] = ["tla", "pax"];

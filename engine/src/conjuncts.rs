@@ -19,19 +19,19 @@ use lang::ast::{self, Statement, UnitKind};
 use lang::diag::{Code, Diagnostic};
 use lang::parse;
 use lang::source::Span;
+use verdict::exit::ExitStatus;
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
+use verdict::wording::listed;
 
 use crate::attempt::Solving;
 use crate::driver::{self, Front, Purpose, Run, Until};
 use crate::evidence::ViolatingTrace;
-use crate::exit::ExitStatus;
 use crate::load::{LoadedModule, add_standard};
 use crate::model;
 use crate::model::sampled_counterexamples::SampledCounterexample;
-use crate::resources::StageTimes;
 use crate::scope::witnesses;
 use crate::select::Selection;
-use crate::verdict::TheoremStatus;
-use crate::wording::listed;
 
 /// The start of the names of conjuncts: `Conjunct1`, `Conjunct2` and so on. Such definitions of a module are always
 /// judged.
@@ -201,9 +201,10 @@ impl Answer {
 }
 
 impl Judgment {
-    /// The exit status: success if everything is proved, and a refutation only for the configured model.
-    pub fn exit(&self) -> ExitStatus {
-        let of_run = driver::exit(&self.run);
+    /// How the search has ended: with success if everything has a proof, and with a refutation only for the configured
+    /// model. The exit code also depends on the kernel.
+    pub fn search_status(&self) -> ExitStatus {
+        let of_run = driver::search_status(&self.run);
         if self.judged.is_empty() || matches!(of_run, ExitStatus::Internal | ExitStatus::Vacuous) {
             return of_run.and(ExitStatus::NothingSelected);
         }

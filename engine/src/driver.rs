@@ -8,6 +8,7 @@
 mod cached_proof;
 pub mod families;
 mod kernel_premises;
+mod liveness_premises;
 mod required_checks;
 mod strict;
 mod unused_predicates;
@@ -19,13 +20,14 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::Result;
+use budget::stop::Reason;
 use eval::samples::Samples;
-use lang::ast;
+use kernel::certificate::Certificate;
 use lang::check::{PartiallyChecked, RejectedFact};
 use lang::diag::{Checked, Code, Diagnostic, Severity};
-use lang::source::SourceMap;
+use lang::source::{SourceMap, Span};
 use lang::typed::{self, FactKind};
-use lang::{check, resolve, resolved};
+use lang::{ast, check, resolve, resolved};
 use vcgen::decompose::{Approach, Decomposition, Extras, decompose_within};
 use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
@@ -36,12 +38,10 @@ use crate::assumptions::{self as implicit_assumptions, WithheldAssumption};
 use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
 use crate::configuration::{self, ApalacheOptions};
-use crate::confirmation::Confirmation;
 use crate::conjuncts::{Answer, Judging};
 use crate::event::{Event, Phase};
 use crate::evidence::Evidence;
 use crate::evidence::cross_check::find_disagreements;
-use crate::exit::ExitStatus;
 use crate::imported::ImportedModules;
 use crate::impossible_strings::impossible_strings;
 use crate::load::{self, LoadedModule};
@@ -51,21 +51,23 @@ use crate::model::{self, ConfiguredModel};
 use crate::omissions;
 use crate::options::ProofRequest;
 use crate::recheck::RecheckResults;
-use crate::resources::{StageTimes, timed};
+use crate::resources::timed;
 use crate::scope::witnesses;
 use crate::search::stored::StoredProof;
 use crate::search::{self, Conclusion, Findings, Request, Results};
 use crate::select::Selection;
 use crate::statement_form::StatementForm;
-use crate::stop::Reason;
-use crate::unnamed::UnnamedFacts;
+use crate::statuses::checks::{CheckKind, Failure, SideCheck};
+use crate::statuses::{self, Verdicts};
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::vacuity::switched_off;
-use crate::verdict::checks::{CheckKind, Failure, SideCheck};
-use crate::verdict::{self, Verdicts};
 use crate::written::{self, CheckedProofs, WrittenTheorems};
 pub use cached_proof::last_proof_digest;
 use strict::prove_strictly;
+use verdict::confirmation::Confirmation;
+use verdict::exit::ExitStatus;
+use verdict::times::StageTimes;
+use verdict::unnamed::UnnamedFacts;
 
 /// The start of the note that names the sources of the theorems that were added to a module.
 pub const ORIGIN_NOTE: &str = "the properties come from";
@@ -117,6 +119,8 @@ pub struct Front {
     pub written_theorems: WrittenTheorems,
     /// The errors and warnings, in display order.
     pub diagnostics: Vec<Diagnostic>,
+    /// Those errors that make the module invalid. The others may be limits of the prover.
+    pub defects: Vec<Diagnostic>,
     /// How long each stage took.
     pub times: StageTimes,
 }
@@ -142,6 +146,7 @@ impl Front {
             written_theorems: WrittenTheorems::default(),
             samples: Arc::default(),
             diagnostics: self.diagnostics.clone(),
+            defects: self.defects.clone(),
             times: self.times,
         }
     }
@@ -154,6 +159,11 @@ impl Front {
         definitions.filter(|it| it.params.is_empty()).map(|it| it.name.text.clone()).collect()
     }
 
+    /// See [`StatementForm::excluding_premise`].
+    pub fn excluding_premise(&self, theorem: &str) -> Option<Span> {
+        self.statement_forms.get(theorem)?.excluding_premise()
+    }
+
     /// Names the module with its configuration and family, however their paths were typed and whatever their text is.
     pub fn identity(&self, is_strict: bool) -> String {
         let path = std::fs::canonicalize(&self.file).unwrap_or_else(|_| self.file.clone());
@@ -161,7 +171,7 @@ impl Front {
             // The name of a built-in module is no path, even if the working directory has such a file.
             if name
                 .strip_prefix("stdlib/")
-                .and_then(|it| crate::stdlib::module(it.strip_suffix(".pax")?))
+                .and_then(|it| project::stdlib::module(it.strip_suffix(".pax")?))
                 .is_some()
             {
                 return name.to_owned();
@@ -233,24 +243,16 @@ impl Run {
         self.front.add_diagnostics([warning.warning()]);
     }
 
+    /// Whether some theorem is neither proved nor refuted.
+    pub fn has_open_theorem(&self) -> bool {
+        self.proof.iter().flat_map(|proof| &proof.verdicts.theorems).any(|it| it.status.is_open())
+    }
+
     /// What the run has [left out](omissions), if anything. A selection leaves out other theorems on purpose.
     pub fn omission(&self) -> Option<String> {
         let is_partial = self.proof.as_ref().is_some_and(|proof| proof.verdicts.is_partial);
         let all = self.front.diagnostics.iter();
         omissions::describe(all.filter(|it| !is_partial || it.code != omissions::INNER_THEOREM))
-    }
-
-    /// Makes a deadlock of the configured model an error, if the configuration does not mention deadlock. The
-    /// proof has gone on after it, since a deadlock violates no theorem.
-    pub fn reject_deadlock(&mut self) {
-        let all = self.model.iter_mut().flat_map(|outcome| &mut outcome.diagnostics);
-        all.filter(|it| it.code == Code("deadlock")).for_each(|it| it.severity = Severity::Error);
-    }
-
-    /// The deadlock that [`Self::reject_deadlock`] has made an error.
-    pub fn deadlock(&self) -> Option<&Diagnostic> {
-        let outcome = self.model.as_ref().filter(|outcome| outcome.check.has_passed())?;
-        outcome.diagnostics.iter().find(|it| it.code == Code("deadlock") && it.severity == Severity::Error)
     }
 }
 
@@ -275,20 +277,18 @@ pub struct Proof {
     pub exclusions: BTreeMap<usize, Exclusion>,
     /// The limit that has ended the search before every theorem was proved.
     pub limit: Option<RunLimit>,
-    /// The codes of the warnings that the user has made errors, and that the run has.
-    pub denied: Vec<String>,
     /// What the search has found besides proofs.
     pub findings: Findings,
     /// The proofs of some theorems for wider families than that of this run.
     pub wider: Vec<families::WiderProof>,
-    /// The work that the account has left for the kernel's default run, if it limits the whole proof.
-    pub work_left: Option<Duration>,
     /// The implicit assumptions that theorems need and that were not added.
     pub withheld: Vec<WithheldAssumption>,
     /// The result of rechecking decomposition, if requested.
     pub recheck: Option<RecheckResults>,
     /// The kernel's result, if it has run.
     pub kernel: Option<Confirmation>,
+    /// The certificates that it has checked, that of the reported family first. Only `--kernel` is sure to give them.
+    pub certificates: Vec<Certificate>,
 }
 
 /// A limit that ends a run.
@@ -300,37 +300,28 @@ pub enum RunLimit {
     Stopped(Reason),
 }
 
-/// The exit status for one module.
-pub fn exit(run: &Run) -> ExitStatus {
-    let kernel = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref());
-    exit_of_proof(run).and(kernel.map_or(ExitStatus::Proved, Confirmation::status))
-}
-
-/// Whether the run succeeds, and has proved every theorem of the module.
+/// Whether the search has proved every theorem of the module, and no side check has failed.
 pub fn is_verified(run: &Run) -> bool {
-    exit(run) == ExitStatus::Proved && run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified())
+    search_status(run) == ExitStatus::Proved
+        && run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified())
 }
 
-/// The exit status without the kernel's result. Unsupported theorems are usage errors, unless the module's model
-/// could be checked: then the module is valid TLA+, and they only block the proof.
-pub fn exit_of_proof(run: &Run) -> ExitStatus {
+/// How the searches and the side checks have ended. It is no exit code: [`verdict::judge`] adds the kernel's result and
+/// the user's policy.
+///
+/// Unsupported theorems are usage errors, unless the module's model could be checked: then the module is valid TLA+,
+/// and they only block the proof.
+pub fn search_status(run: &Run) -> ExitStatus {
     let is_model_checked = run.model.as_ref().is_some_and(|it| it.check.has_passed() || it.is_violated());
     let of_errors = match (run.front.has_errors(), is_model_checked) {
         (false, _) => ExitStatus::Proved,
         (true, true) => ExitStatus::Undecided,
         (true, false) => ExitStatus::Usage,
     };
-    let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| {
-        proof.verdicts.exit().and(if proof.denied.is_empty() {
-            ExitStatus::Proved
-        } else {
-            ExitStatus::Undecided
-        })
-    });
+    let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
     let of_omissions = run.omission().map_or(ExitStatus::Proved, |_| ExitStatus::Undecided);
-    let of_deadlock = run.deadlock().map_or(ExitStatus::Proved, |_| ExitStatus::Refuted);
     let of_model = run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status);
-    [of_errors, of_omissions, of_deadlock, of_model].into_iter().fold(of_proof, ExitStatus::and)
+    [of_errors, of_omissions, of_model].into_iter().fold(of_proof, ExitStatus::and)
 }
 
 /// The obligations that the theorems of a module need, all together, in the order of the tree.
@@ -430,7 +421,7 @@ pub fn read_selected(
     let mut fronts = read_all(file, wanted, until)?;
     let is_wanted = |front: &Front| {
         let Some(it) = &front.decomposition else { return true };
-        it.tree.obligations.ids().any(|idx| verdict::is_selected_with_owner(it, selection, idx))
+        it.tree.obligations.ids().any(|idx| statuses::is_selected_with_owner(it, selection, idx))
     };
     if !selection.is_everything() && fronts.iter().any(is_wanted) {
         fronts.retain(is_wanted);
@@ -448,6 +439,9 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     let mut resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
     model::outline_constants(model.as_ref(), &mut resolved.value);
     diagnostics.extend(resolved.diagnostics);
+    let is_defect =
+        |it: &&Diagnostic| it.severity == Severity::Error && it.code != Code("unsupported-construct");
+    let defects = diagnostics.iter().filter(is_defect).cloned().collect();
     let has_proofs = written::has_proofs(&root, &library);
     let PartiallyChecked { checked, rejected: refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {
@@ -489,6 +483,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
         written_theorems: WrittenTheorems::default(),
         samples: Arc::default(),
         diagnostics,
+        defects,
         times,
     };
     if let Some(typed) = front.typed.as_ref().filter(|_| until != Until::Typed) {
@@ -519,6 +514,18 @@ pub fn prove_with_premises(front: Front, selection: &Selection, solving: &Solvin
         if !selection.add_names(premises) {
             return Ok(run);
         }
+    }
+}
+
+/// [`prove`] for a study of the obligations. Those of the sorted prover show more, so the kernel's proofs are taken only if
+/// some theorem has no other.
+pub fn prove_for_study(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+    let unproved = front.without_obligations();
+    let sorted = prove(front, selection, &solving.sorted_only())?;
+    if sorted.has_open_theorem() && !solving.stop.is_set() {
+        prove(unproved, selection, solving)
+    } else {
+        Ok(sorted)
     }
 }
 
@@ -559,6 +566,7 @@ pub(crate) fn prove_within(front: Front, work: Duration, solving: &Solving<'_>) 
 /// Proves a module whose model has been checked.
 fn prove_checked(run: Run, request: Request<'_>, solving: &Solving<'_>) -> Result<Run> {
     let mut run = prove_and_relate_to_model(run, request, solving)?;
+    liveness_premises::record(&mut run);
     required_checks::record_missing(&mut run);
     Ok(run)
 }
@@ -618,7 +626,7 @@ pub(crate) fn origin_notes(root: &ast::Module, sources: &SourceMap) -> Vec<Strin
 
     let mut notes = Vec::new();
     if !names.is_empty() {
-        notes.push(format!("{ORIGIN_NOTE} {}", crate::wording::listed(&names)));
+        notes.push(format!("{ORIGIN_NOTE} {}", verdict::wording::listed(&names)));
     }
     if lang::pluscal::is_translated_in_memory(root.span.file, &sources.files[root.span.file].text) {
         notes.push(
@@ -733,13 +741,12 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
         stored,
         exclusions,
         limit,
-        denied: Vec::new(),
         findings,
         wider: Vec::new(),
-        work_left: None,
         withheld: Vec::new(),
         recheck: None,
         kernel: None,
+        certificates: Vec::new(),
     };
     front.decomposition = Some(decomposition);
     Ok(Run { front, proof: Some(proof), model: None })

@@ -12,16 +12,16 @@ use lang::config::{self, Config};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::read;
 use lang::source::{SourceMap, Span};
+use verdict::exit::ExitStatus;
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
+use verdict::wording::listed;
 use walkdir::{DirEntry, WalkDir};
 
 use crate::configuration::{has_extension, is_module, module_path};
 use crate::conjuncts::theorem_name;
-use crate::driver::{self, Run, Until, exit};
-use crate::exit::ExitStatus;
+use crate::driver::{self, Run, Until, search_status};
 use crate::load::{self, LoadedModule, has_theorem};
-use crate::resources::StageTimes;
-use crate::verdict::TheoremStatus;
-use crate::wording::listed;
 
 /// The start of a comment in a configuration that is meant for us.
 const DIRECTIVE: &str = "paxprove:";
@@ -227,7 +227,7 @@ fn defines_all(loaded: &LoadedModule, config: &Config) -> bool {
 /// The run for an entry that cannot be checked, whose only content is the error. So every format has that.
 pub fn failed_run(path: &Path, message: &str) -> Run {
     let mut sources = SourceMap::default();
-    let text = fs::read(path).map_or_default(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    let text = fs::read(path).and_then(|bytes| lang::decode::source(&bytes)).unwrap_or_default();
     let start = Span { file: sources.add(path.display().to_string(), text), start: 0, end: 0 };
 
     let mut root = lang::parse::parse(start.file, "").value;
@@ -247,7 +247,7 @@ pub fn expect_violation(run: &mut Run, property: &str) -> bool {
     let is_refuted =
         verdicts.any(|(plan, it)| plan.name == property && matches!(it.status, TheoremStatus::Refuted(_)));
     let is_violated = run.model.as_ref().is_some_and(|it| it.check.violated.as_deref() == Some(property));
-    if exit(run) == ExitStatus::Refuted && (is_refuted || is_violated) {
+    if search_status(run) == ExitStatus::Refuted && (is_refuted || is_violated) {
         return true;
     }
 

@@ -21,14 +21,14 @@ use lang::typed::{self, FactKind, ImplicitAssumption, ImplicitAssumptionKind};
 use vcgen::decompose::Decomposition;
 use vcgen::expr::any_reachable;
 use vcgen::obligation::{ObligationIdx, Source};
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
 
 use self::assumed_sorts::AssumedSorts;
 use crate::attempt::{Attempt, Finding, Solving};
 use crate::driver::{self, Front, Until};
 use crate::load::LoadedModule;
-use crate::resources::StageTimes;
 use crate::select::Selection;
-use crate::verdict::TheoremStatus;
 
 /// The result of proving a module whose theorems are imported.
 #[derive(Clone, Debug, Default)]

@@ -10,7 +10,7 @@ use crate::model::ConfiguredModel;
 /// The parsed files of a module, with the theorems and replacements of its TLC configuration.
 pub fn source(front: &Front) -> Source {
     Source {
-        proved: front.confirmed_by_steps(),
+        proved: [(front.ast.name.text.clone(), front.confirmed_by_steps())].into(),
         ..source_of(front.sources.clone(), front.ast.clone(), front.library.clone(), front.model.as_ref())
     }
 }
@@ -23,5 +23,5 @@ pub fn source_of(
     model: Option<&ConfiguredModel>,
 ) -> Source {
     crate::load::import_core_modules(&mut sources, &mut root, &mut library);
-    Source { sources, root, library, bindings: crate::model::bindings(model).to_vec(), proved: Vec::new() }
+    Source { sources, root, library, bindings: crate::model::bindings(model).to_vec(), proved: [].into() }
 }

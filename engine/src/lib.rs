@@ -10,12 +10,11 @@ pub mod assumptions;
 pub mod attempt;
 pub mod cache;
 pub mod configuration;
-pub mod confirmation;
+pub mod confirm;
 pub mod conjuncts;
 pub mod driver;
 pub mod event;
 pub mod evidence;
-pub mod exit;
 pub mod folder;
 pub mod identity;
 pub mod imported;
@@ -35,14 +34,8 @@ pub mod session;
 pub mod shard;
 pub mod solvers;
 pub mod statement_form;
+pub mod statuses;
 pub mod unfinished;
-pub mod unnamed;
 pub mod vacuity;
-pub mod verdict;
 pub mod wording;
 pub mod written;
-
-pub use budget::stop;
-pub use project::{
-    files, grants, model_check, module_environment, module_files, state_folder, stdlib, texts,
-};

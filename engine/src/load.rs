@@ -12,16 +12,15 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
-use lang::ast;
 use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::resolve::UnparsedNames;
 use lang::source::{FileId, SourceMap, Span};
-use lang::{parse, pluscal, read};
+use lang::{ast, parse, pluscal, read};
+use project::stdlib;
+use project::texts::{SearchPath, SourceProvider, Text};
 
 use crate::configuration::{self, Configuration};
 use crate::model::ConfiguredModel;
-use crate::stdlib;
-use crate::texts::{SearchPath, SourceProvider, Text};
 
 mod built_in;
 mod community;

@@ -34,14 +34,16 @@ mod theorems;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use budget::stop::Stop;
 use eval::instance::Instance;
 use eval::show::Names;
-use lang::ast;
 use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
 use lang::source::{SourceMap, Span};
-use lang::{resolved, typed};
+use lang::{ast, resolved, typed};
+use project::module_files::ReadRecording;
 use serde::{Deserialize, Serialize};
+use verdict::wording::{counted, grouped};
 
 use self::assumptions::Strength;
 use self::backend::Value;
@@ -52,9 +54,6 @@ use self::family::Family;
 use crate::attempt::Solving;
 use crate::configuration::{ApalacheOptions, Configuration};
 use crate::load::LoadedModule;
-use crate::module_files::ReadRecording;
-use crate::stop::Stop;
-use crate::wording::{counted, grouped};
 
 /// The start of the note of a diagnostic that shows a trace of the model.
 pub const TRACE: &str = "the trace is\n";
@@ -167,7 +166,7 @@ impl ModelCheck {
     }
 
     /// Whether there was no finite model to check.
-    fn is_unchecked(&self) -> bool {
+    pub fn is_unchecked(&self) -> bool {
         matches!(self.end, CheckEnd::AssumptionsHold | CheckEnd::NotChecked(_))
     }
 

@@ -234,12 +234,12 @@ impl SavedRun {
     /// Writes the run into a file.
     pub fn write(&self, path: &Path) -> Result<()> {
         let text = entry::add_checksum(MAGIC, &serde_json::to_vec(self)?);
-        crate::files::write(path, text)
+        project::files::write(path, text)
     }
 
     /// Reads a run from a file.
     pub fn read(path: &Path) -> Result<Self> {
-        let text = crate::files::read(path, crate::files::InputKind::Source)
+        let text = project::files::read(path, project::files::InputKind::Source)
             .with_context(|| format!("cannot read `{}`", path.display()))?;
         let read = || -> Result<Self, String> {
             serde_json::from_slice(entry::verify_checksum(MAGIC, &text)?)

@@ -3,7 +3,7 @@
 //! A *goal* is a theorem, and a *derivation* is one attempt at it, or at auxiliary invariants. A *step* of the schedule
 //! has a share of the work, and usually a *task* for each goal. A task either gives the solver more effort for a
 //! derivation, or asks a *proposer* for invariants, assumptions, liveness rules or counterexamples. Tasks only add to
-//! the pool, so no proof is ever lost, and no task can make a verdict: [`crate::verdict`] judges the derivations that are
+//! the pool, so no proof is ever lost, and no task can make a verdict: [`crate::statuses`] judges the derivations that are
 //! reported.
 //!
 //! Invariant: the tasks that run, and their results, depend on neither the number of workers nor the load of the
@@ -17,7 +17,6 @@ mod dependencies;
 mod earlier_proofs;
 mod explanation;
 mod goal_sets;
-pub mod inductive_subset;
 mod judging;
 mod plan;
 mod pool;
@@ -60,11 +59,12 @@ use crate::driver::Front;
 use crate::model::continued_check::ContinuedCheck;
 use crate::resources::timed;
 use crate::select::Selection;
-use crate::verdict::{TheoremStatus, Verdicts};
+use crate::statuses::Verdicts;
 pub(crate) use conclusion::{Conclusion, Results};
 pub use conclusion::{Findings, INFERENCE, OPEN_STEPS, is_cut_off};
 pub(crate) use plan::unit;
 pub(crate) use schedule::{ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY};
+use verdict::theorem::TheoremStatus;
 
 /// What a search is asked to prove.
 #[derive(Clone, Copy)]

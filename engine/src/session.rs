@@ -12,8 +12,11 @@
 use std::path::Path;
 
 use anyhow::Result;
+use budget::stop::Stop;
+use project::texts::{SourceProvider, Text};
 use solver::discharge::Round;
 use solver::worker::WorkerCommand;
+use verdict::times::StageTimes;
 
 use crate::attempt::Solving;
 use crate::cache::Cache;
@@ -22,11 +25,9 @@ use crate::driver::{self, Front, Run, Until};
 use crate::event::Tell;
 use crate::load::{LoadedModule, load_from};
 use crate::options::Options;
-use crate::resources::{StageTimes, timed};
+use crate::resources::timed;
 use crate::select::Selection;
 use crate::solvers::SolverPool;
-use crate::stop::Stop;
-use crate::texts::{SourceProvider, Text};
 use crate::written::StepOptions;
 use crate::{configuration, model};
 

@@ -2,12 +2,11 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use budget::stop::Stop;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::script::Script;
 use solver::worker::{Subprocess, WorkerCommand};
 use vcgen::vc::{Stage, Vc};
-
-use crate::stop::Stop;
 
 /// A factory of solver backends for worker threads.
 pub trait Backends: Sync {

@@ -13,7 +13,7 @@ use vcgen::decompose::BY_STEPS;
 use vcgen::obligation::TheoremPlan;
 
 use crate::driver::Front;
-use crate::verdict::checks::CheckKind;
+use crate::statuses::checks::CheckKind;
 
 /// What a theorem assumes and concludes about behaviors.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,6 +29,8 @@ pub struct StatementForm {
     temporal_premises: Vec<Span>,
     /// The premises besides fairness that follow the specification, such as `P` in `Spec => (P => Property)`.
     further_conditions: Vec<Span>,
+    /// The first premise that says that something happens eventually, other than by fairness.
+    eventuality: Option<Span>,
 }
 
 /// The least usual kind of premise in a statement.
@@ -61,6 +63,11 @@ impl StatementForm {
     /// The temporal premises after the first, such as `B` in `A => (B => C)`.
     pub(crate) fn further_premises(&self) -> &[Span] {
         self.temporal_premises.get(1..).unwrap_or_default()
+    }
+
+    /// For a safety property, a premise that may exclude every behavior that begins with a violating trace.
+    pub fn excluding_premise(&self) -> Option<Span> {
+        self.eventuality.filter(|_| !self.concludes_liveness)
     }
 
     /// Whether the theorem is about the behaviors of a specification.
@@ -190,6 +197,12 @@ impl Reader<'_> {
     }
 
     fn read_premise(&mut self, formula: &Expr) {
+        let is_eventuality = |part: &Expr| {
+            matches!(part.kind, ExprKind::Temporal(TemporalOp::Eventually | TemporalOp::LeadsTo, _))
+        };
+        if self.form.eventuality.is_none() && self.module.reachable([formula]).any(is_eventuality) {
+            self.form.eventuality = Some(formula.span);
+        }
         match &formula.kind {
             ExprKind::Quantifier(Quantifier::Forall, _, body) => self.read(body, Place::Premise),
             ExprKind::Implies(condition, body) if condition.level == Level::Constant => {

@@ -6,9 +6,9 @@ use std::fmt;
 
 use solver::backend::UnknownReason;
 use vcgen::obligation::{ObligationIdx, ProofTree};
+use verdict::wording::{counted, listed};
 
 use crate::attempt::{Attempt, Finding};
-use crate::wording::{counted, listed};
 
 /// The maximum number of obligations that the message lists.
 const MAX_LISTED: usize = 10;

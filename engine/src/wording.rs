@@ -7,8 +7,8 @@ use vcgen::obligation::ObligationKind;
 use crate::search::is_cut_off;
 
 /// The limit that has stopped a run, with its option.
-pub fn stop_text(reason: crate::stop::Reason) -> &'static str {
-    use crate::stop::Reason;
+pub fn stop_text(reason: budget::stop::Reason) -> &'static str {
+    use budget::stop::Reason;
     match reason {
         Reason::Asked => "interrupted",
         Reason::Deadline => "out of time (`--time-limit`)",
@@ -34,29 +34,6 @@ pub fn reason_text(reason: &UnknownReason) -> String {
     }
 }
 
-/// Formats names in backticks, separated by commas.
-pub fn listed(names: &[String]) -> String {
-    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
-}
-
-/// Like [`listed`], but only counts the names after the first few.
-pub fn listed_up_to(names: &[String], n_listed: usize) -> String {
-    match names.split_at_checked(n_listed) {
-        Some((first, others @ [_, ..])) => format!("{} and {} more", listed(first), others.len()),
-        Some(_) | None => listed(names),
-    }
-}
-
-/// Formats a count with its noun, in the singular or the plural.
-pub fn counted(n: usize, noun: &str) -> String {
-    if n == 1 { format!("{n} {noun}") } else { format!("{n} {noun}s") }
-}
-
-/// Formats a number with thousands separators.
-pub fn grouped(n: u64) -> String {
-    if n < 1000 { n.to_string() } else { format!("{},{:03}", grouped(n / 1000), n % 1000) }
-}
-
 /// The name of an obligation kind in reports.
 pub fn kind_name(kind: &ObligationKind) -> &'static str {
     match kind {
@@ -69,16 +46,5 @@ pub fn kind_name(kind: &ObligationKind) -> &'static str {
         ObligationKind::Termination { .. } => "termination",
         ObligationKind::Postcondition { .. } => "postcondition",
         ObligationKind::Vacuity => "vacuity",
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn counts_agree_with_their_nouns() {
-        assert_eq!(counted(1, "hint"), "1 hint");
-        assert_eq!(counted(0, "hint"), "0 hints");
     }
 }

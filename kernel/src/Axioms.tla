@@ -53,6 +53,14 @@ OneMore(S, T) ==
               /\ IsFiniteSet(T) /\ Cardinality(T) =< Cardinality(S) + 1
               /\ ~Part(S, T) => Cardinality(T) =< Cardinality(S)]
 
+\* T has the indices that are left of S in the tail of a sequence.
+TailSize(S, T) ==
+  [on |-> <<Cardinality(S), Cardinality(T)>>,
+   fact |-> /\ IsFiniteSet(S)
+            /\ \A i \in T : i \in Int /\ i > 0 /\ i + 1 \in S
+            /\ \A i \in S : i \in Int /\ (i = 1 \/ i - 1 \in T)
+            => IsFiniteSet(T) /\ Cardinality(S) = Cardinality(T) + (IF 1 \in S THEN 1 ELSE 0)]
+
 Pigeonhole(S, T, W) ==
   [on |-> <<Cardinality(S), Cardinality(T), Cardinality(W)>>,
    fact |-> /\ IsFiniteSet(W) /\ Cardinality(S) + Cardinality(T) > Cardinality(W)

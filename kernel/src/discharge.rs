@@ -218,11 +218,14 @@ impl<'a> Discharger<'a> {
     }
 
     /// Makes an attempt at each claim. Returns the answers, each with the names of the hypotheses that it has
-    /// used.
+    /// used, and with its query.
     ///
     /// If an answer has a core, the claim follows from the hypotheses with these names, from those that are
     /// [premises](crate::rules::Role::Premise), and from the axioms.
-    pub(crate) fn cores(&mut self, attempts: &[(Claim<'_>, &Attempt)]) -> Vec<(Answer, Vec<String>)> {
+    pub(crate) fn cores(
+        &mut self,
+        attempts: &[(Claim<'_>, &Attempt)],
+    ) -> Vec<(Answer, Vec<String>, Option<Query>)> {
         let all_prepared: Vec<Option<Prepared>> =
             attempts.iter().map(|(claim, attempt)| self.prepare(claim, attempt, true).ok()).collect();
         let queries: Vec<Query> =
@@ -261,11 +264,11 @@ fn parts(name: &str, goal: &Goal, formulas: Vec<Term>) -> Vec<Goal> {
 fn with_core(
     prepared: Prepared,
     answers: &mut impl Iterator<Item = Answer>,
-) -> Option<(Answer, Vec<String>)> {
+) -> Option<(Answer, Vec<String>, Option<Query>)> {
     let Prepared { query, assumed, mut used } = prepared;
     let answer = if query.is_some() { answers.next()? } else { Answer { core: Some(Vec::new()), rlimit: 0 } };
     for number in answer.core.iter().flatten() {
         used.insert(assumed.get(*number)?.clone());
     }
-    Some((answer, used.into_iter().collect()))
+    Some((answer, used.into_iter().collect(), query))
 }

@@ -5,6 +5,7 @@
 //! the other built-in operators have their standard meaning. Any other formula is proved before it is used, so it is
 //! read in the module's own scope.
 
+use lang::resolved::Fact;
 use std::collections::BTreeMap;
 
 use lang::ast::{self, UnitKind};
@@ -28,11 +29,17 @@ pub struct Source {
     pub library: Vec<ast::Module>,
     /// The constants and definitions that its TLC configuration replaces.
     pub bindings: Vec<Binding>,
-    /// The name and span of each theorem that [`crate::proofs`] has proved from the same modules, without replacements.
-    pub proved: Vec<(String, Span)>,
+    /// For some modules, the name and span of each theorem that [`crate::proofs`] has proved with that module as the
+    /// root, without replacements.
+    pub proved: BTreeMap<String, Vec<(String, Span)>>,
 }
 
 impl Source {
+    /// Whether a fact of a module has been [`proved`](Self::proved).
+    pub fn has_written_proof(&self, module: &Module, fact: &Fact) -> bool {
+        self.proved.get(&module.name).is_some_and(|all| all.contains(&(fact.name.clone(), fact.span)))
+    }
+
     /// Whether every theorem of the module as it is written holds under the replacements.
     ///
     /// - Side conditions, for each replacement:

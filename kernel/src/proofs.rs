@@ -137,7 +137,7 @@ impl<'a> Proofs<'a> {
         let results = self.discharger.cores(&claims);
 
         let mut answers = Vec::new();
-        for ((position, goal, _), (answer, core)) in attempts.iter().zip(results) {
+        for ((position, goal, _), (answer, core, _)) in attempts.iter().zip(results) {
             // Side condition 1 accepts only unsat, or simplification to `TRUE`.
             if answer.core.is_some() {
                 let obligation = &mut obligations[*position];

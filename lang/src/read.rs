@@ -1,4 +1,4 @@
-//! Adds the bytes of a file to the source map: decodes them, repairs copied text, and reports both.
+//! Adds the bytes of a file to the source map: decodes them, and repairs copied text with a note.
 //!
 //! Every user file enters the program through this module.
 
@@ -8,15 +8,13 @@ use crate::{copied_text, decode};
 
 /// Adds a file to `sources`; if its bytes are not text, it is added as empty, with an error.
 pub fn read(sources: &mut SourceMap, name: &str, bytes: &[u8]) -> Checked<FileId> {
-    let Some(decoded) = decode::decode(bytes) else {
-        return unreadable(sources, name, "it is not a text file");
+    let decoded = match decode::source(bytes) {
+        Ok(text) => text,
+        Err(error) => return unreadable(sources, name, &error.to_string()),
     };
-    let mended = copied_text::repair(&decoded.text);
-    let notes = |file| mended.iter().flat_map(move |mended| mended.notes(file));
-    let text = mended.as_ref().map_or(&decoded.text, |mended| &mended.text);
-    let file = sources.add(name, text.as_str());
-    let diagnostics = decoded.guessed.iter().map(|guess| guess.note(file)).chain(notes(file)).collect();
-    Checked { value: file, diagnostics }
+    let mended = copied_text::repair(&decoded);
+    let file = sources.add(name, mended.as_ref().map_or(&decoded, |mended| &mended.text).as_str());
+    Checked { value: file, diagnostics: mended.iter().flat_map(|mended| mended.notes(file)).collect() }
 }
 
 /// Adds a file that cannot be read, with an error that gives the reason.

@@ -5,6 +5,7 @@
 
 pub(crate) mod draft;
 mod edit;
+mod encoded_lines;
 pub mod generated;
 
 use std::collections::BTreeSet;
@@ -64,6 +65,11 @@ pub fn read(path: &Path, kind: InputKind) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     open(path, kind)?.read_to_end(&mut bytes)?;
     Ok(bytes)
+}
+
+/// Reads an input as [text](lang::decode::data), and protects it from outputs.
+pub fn read_text(path: &Path, kind: InputKind) -> io::Result<String> {
+    lang::decode::data(&read(path, kind)?)
 }
 
 /// Protects a file from outputs, if it exists.

@@ -1,6 +1,6 @@
 //! The user's project: its files, the sources of its modules, and their compilation for the model checker.
 //!
-//! Nothing here depends on a prover. `engine` exports each module under the same name.
+//! Nothing here depends on a prover.
 
 pub mod files;
 pub mod grants;

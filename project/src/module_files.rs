@@ -85,7 +85,7 @@ impl checker::Files for ModuleFiles {
     fn read(&self, path: &str) -> io::Result<String> {
         let bytes = self.read_bytes(path);
         record(path, &Content::of(bytes.as_deref().map(blake3::hash)));
-        String::from_utf8(bytes?).map_err(io::Error::other)
+        lang::decode::data(&bytes?)
     }
 
     fn write(&self, path: &str, text: &str, appends: bool) -> io::Result<()> {

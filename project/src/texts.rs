@@ -111,8 +111,8 @@ pub fn outer_folders(folder: &Path) -> Result<Vec<PathBuf>> {
 
     let list = Text::from_file(&project.join(PATH_FILE))?;
     let decoded =
-        lang::decode::decode(&list.bytes).with_context(|| format!("`{}` is not a text file", list.name))?;
-    for line in decoded.text.lines().map(str::trim) {
+        lang::decode::source(&list.bytes).with_context(|| format!("cannot read `{}`", list.name))?;
+    for line in decoded.lines().map(str::trim) {
         if !line.is_empty() && !line.starts_with('#') {
             folders.push(project.join(line).components().collect());
         }

@@ -5,13 +5,14 @@
 use std::path::Path;
 use std::time::Duration;
 
-use engine::driver::exit;
-use engine::driver::{Proof, Run};
-use engine::exit::ExitStatus;
-use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use engine::driver::{Proof, Run, search_status};
+use engine::statuses::ObligationVerdict;
 use harness::examples::Example;
 use tests::{Setup, files, prove, read, read_file, render_run, root};
 use vcgen::decompose::Decomposition;
+use verdict::exit::ExitStatus;
+use verdict::obligation::VacuityVerdict;
+use verdict::theorem::TheoremStatus;
 
 /// A small budget: more would not prove false obligations and would slow down the hard ones.
 const BROKEN_RLIMIT: u32 = 400_000;
@@ -57,7 +58,7 @@ fn check(path: &Path) {
     let run = run(path, &only, rlimit);
     assert!(run.proof.is_some(), "no proof was attempted:\n{}", render_run(&run));
 
-    let status = exit(&run);
+    let status = search_status(&run);
     let wanted = match verdict {
         // A counterexample to induction does not by itself refute the theorem.
         "refuted" if status == ExitStatus::Undecided => ExitStatus::Undecided,

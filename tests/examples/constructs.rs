@@ -8,10 +8,10 @@
 
 use std::fmt::Write as _;
 
-use engine::verdict::TheoremStatus;
 use harness::examples::Example;
 use tests::expectations::{parse_expectations, run_true_theorems};
 use tests::{Setup, assert_up_to_date, blocks, examples, files, read_file, root};
+use verdict::theorem::TheoremStatus;
 
 use crate::soundness::tests_of;
 

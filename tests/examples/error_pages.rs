@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
-use engine::exit::ExitStatus;
 use harness::examples::Example;
 use lang::diag::{Diagnostic, Severity};
 use tests::{diagnose_example, examples, files, read_file, render_diagnostics, root};
+use verdict::exit::ExitStatus;
 
 /// Diagnostic codes that no small module can demonstrate.
 const WITHOUT_EXAMPLE: &[&str] = &[

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use engine::driver::{Run, exit};
+use engine::driver::{Run, search_status};
 use harness::examples::Example;
 use tests::{Setup, files, fresh_z3, prove, read, read_file, root};
 
@@ -29,7 +29,7 @@ fn check(name: &str, path: &Path) {
     let [first, again, alone] = [2, 2, 1].map(|n_workers| {
         let run =
             prove(load(), &Setup { n_workers, make_backend: &|_: usize| fresh_z3(), ..Setup::default() });
-        assert_eq!(exit(&run).code(), 0);
+        assert_eq!(search_status(&run).code(), 0);
         costs(&run)
     });
     assert_ne!(first, [""; 0]);

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use budget::stop::Stop;
 use engine::load::load;
-use engine::stop::Stop;
 use harness::examples::{Coverage, Example, Survey};
 use lang::resolved::Module;
 use lang::resolved::proofs::LeafId;

@@ -3,16 +3,16 @@
 
 use std::path::Path;
 
+use budget::stop::Stop;
 use engine::attempt::Solving;
 use engine::driver::{Front, Until, front};
 use engine::load::load_text;
 use engine::recheck::{RecheckOutcome, RecheckResults, RecheckedFormula, recheck_formulas, select_rechecks};
-use engine::resources::StageTimes;
-use engine::stop::Stop;
 use harness::examples::{Coverage, Example, Survey};
 use tests::expectations::{FILE, annotated_names, load, parse_expectations};
 use tests::{Block, files, local_solving, read_file, root, soundness_blocks};
 use vcgen::obligation::{Closed, ClosingMethod, ObligationIdx, ProofTree};
+use verdict::times::StageTimes;
 
 /// Budget for modules that are only checked for disagreements.
 const SMALL: u32 = 50_000;

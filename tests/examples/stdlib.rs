@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use engine::driver::exit;
-use engine::exit::ExitStatus;
-use engine::verdict::TheoremStatus;
+use engine::driver::search_status;
 use harness::examples::Example;
 use tests::{Setup, files, prove, read, read_file, render_run, root};
+use verdict::exit::ExitStatus;
+use verdict::theorem::TheoremStatus;
 
 /// The modules with theorems for the automatic prover. `tests/examples/kernel.rs` checks the written proofs.
 const WITH_THEOREMS: [&str; 5] =
@@ -35,7 +35,7 @@ fn check(name: &str, path: &Path) {
     // As a library, a module gives the automatic prover only its theorems without a written proof.
     let source = format!("---- MODULE Example ----\nEXTENDS {name}\nLEMMA TRUE\n====\n");
     let run = prove(read("Example.pax", &source, &[]), &Setup { rlimit: Some(RLIMIT), ..Setup::default() });
-    assert_eq!(exit(&run), ExitStatus::Proved, "{}", render_run(&run));
+    assert_eq!(search_status(&run), ExitStatus::Proved, "{}", render_run(&run));
     let theorems = &run.proof.as_ref().expect("a proof attempt").verdicts.theorems;
     assert!(theorems.len() > 1 && theorems.iter().all(|theorem| theorem.status == TheoremStatus::Proved));
 }

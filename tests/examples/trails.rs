@@ -8,7 +8,6 @@ use std::sync::atomic::AtomicBool;
 use engine::attempt::{Finding, attempt_from_result, verification_condition};
 use engine::driver::{Front, Until, front};
 use engine::load::load_text;
-use engine::resources::StageTimes;
 use harness::examples::{Coverage, Example, Survey};
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind};
@@ -17,11 +16,11 @@ use tests::expectations::{FILE, module};
 use tests::{Block, examples, files, read_file, root, soundness_blocks, z3};
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{Decomposition, rewrite_step_obligation};
-use vcgen::expr;
 use vcgen::lower::is_complete_encoding;
 use vcgen::obligation::{Obligation, Recheck};
-use vcgen::print;
 use vcgen::trail::Move;
+use vcgen::{expr, print};
+use verdict::times::StageTimes;
 
 /// Budgets for the equations of the specs, and for equations that may remain undecided.
 const BUDGET: u32 = 200_000;

@@ -4,9 +4,9 @@
 use std::fmt::Write as _;
 
 use checker::{Model, Task, Value};
-use engine::model_check::{Prepared, prepare};
 use lang::ast::UnitKind;
 use lang::config::Config;
+use project::model_check::{Prepared, prepare};
 use tests::kernel::example;
 
 /// The values of a parameter, by its name.

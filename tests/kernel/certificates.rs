@@ -1,16 +1,16 @@
 //! Tests that the prover's runs yield certificates, that the kernel accepts them after serialization, and
 //! that it rejects tampered ones.
 
-use confirm::outline::outlines;
+use budget::stop::Stop;
 use confirm::search::search;
-use confirm::triggers::Selective;
+use engine::confirm::outline::outlines;
 use engine::driver::Front;
-use engine::stop::Stop;
 use kernel::certificate::{Attempt, Certificate, FORMAT, ModuleProof, Rule, Step};
 use kernel::check::{Report, check};
 use tests::confirmation::TestSolver;
 use tests::kernel::{example, usual_pool};
 use tests::{Setup, local_solving, prove, read, read_file, root};
+use untyped::triggers::Selective;
 
 /// Proves a module, and returns it with its certificate.
 fn certify(front: Front) -> (Front, Certificate) {
@@ -18,7 +18,7 @@ fn certify(front: Front) -> (Front, Certificate) {
     let stop = Stop::default();
     let outlines = outlines(&run, &local_solving(&stop)).expect("outlines");
     let (certificate, report) =
-        search(&confirm::source(&run.front), &outlines, &TestSolver).expect("a certificate");
+        search(&engine::kernel_source::source(&run.front), &outlines, &TestSolver).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
     let saved = serde_json::to_string(&certificate).expect("JSON");
     (run.front, serde_json::from_str(&saved).expect("a certificate"))
@@ -31,7 +31,7 @@ fn unconfirmed(report: &Report) -> Vec<&str> {
 
 /// The theorems that a certificate does not confirm, or why it is rejected.
 fn replay(front: &Front, certificate: &Certificate) -> Result<Vec<String>, String> {
-    let report = check(&confirm::source(front), certificate, &TestSolver, &Selective)
+    let report = check(&engine::kernel_source::source(front), certificate, &TestSolver, &Selective)
         .map_err(|error| error.message)?;
     Ok(unconfirmed(&report).into_iter().map(str::to_owned).collect())
 }
@@ -126,8 +126,8 @@ fn a_tampered_certificate_is_not_confirmed() {
 
     let mut assumed = certificate.clone();
     assumed.modules[0].assumptions.push("N > 1".to_owned());
-    let report =
-        check(&confirm::source(&front), &assumed, &TestSolver, &Selective).expect("a consistent assumption");
+    let report = check(&engine::kernel_source::source(&front), &assumed, &TestSolver, &Selective)
+        .expect("a consistent assumption");
     assert_eq!(report.assumptions, ["ASSUME N > 1"]);
 }
 
@@ -331,7 +331,8 @@ fn a_type_premise_only_gives_shapes() {
         };
         let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps: vec![step] };
         let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
-        let report = check(&confirm::source(&front), &certificate, &TestSolver, &Selective).expect(premise);
+        let report = check(&engine::kernel_source::source(&front), &certificate, &TestSolver, &Selective)
+            .expect(premise);
         report.theorems[0].outcome.clone()
     };
 
@@ -387,6 +388,59 @@ LEMMA Wrong == Type /\ Escapes => v = {}
 fn the_goals_that_an_exhausted_solver_has_left_are_open() {
     let (front, certificate) = certify(example(COUNTERS));
     let exhausted = usual_pool().with_budget(0);
-    let report = check(&confirm::source(&front), &certificate, &exhausted, &Selective).expect("a report");
+    let report = check(&engine::kernel_source::source(&front), &certificate, &exhausted, &Selective)
+        .expect("a report");
     assert_eq!(unconfirmed(&report).len(), report.theorems.len());
+}
+
+#[test]
+fn a_definition_that_a_certificate_adds_proves_nothing_by_itself() {
+    let front = example("LEMMA Wrong == 1 = 2\n====\n");
+    let with = |steps: Vec<Step>| {
+        let modules = vec![ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps }];
+        replay(&front, &Certificate { paxprove_certificate: FORMAT, modules })
+    };
+    let sum = |text: &str| Step::new("F", Rule::Sum, vec![text.to_owned()]);
+    let using = ["F", "sum F", "order F"].map(str::to_owned).into();
+    let hints = [("state.Wrong".to_owned(), Attempt { using, ..Attempt::default() })].into();
+    let claim = Step { hints, ..Step::new("Wrong", Rule::Deduction, Vec::new()) };
+
+    let endless = sum("RECURSIVE F(_) F(S) == IF S = {} THEN 0 ELSE 1 + F(S)");
+    assert_eq!(with(vec![endless, claim.clone()]), Ok(vec!["Wrong".to_owned()]));
+    for text in ["RECURSIVE F(_) F(S) == 0 ASSUME FALSE", "RECURSIVE F(_) ASSUME FALSE"] {
+        assert_eq!(with(vec![sum(text), claim.clone()]), Err(format!("`{text}` is not one formula")));
+    }
+}
+
+#[test]
+fn the_laws_of_unions_updates_and_tails_need_their_conditions() {
+    let module = |lemma: &str| {
+        example(&format!(
+            r"---- MODULE Example ----
+EXTENDS Integers, Sequences, FiniteSets
+RECURSIVE Total(_, _)
+Total(g, S) == IF S = {{}} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN g[x] + Total(g, S \ {{x}})
+LEMMA Law == {lemma}
+===="
+        ))
+    };
+    let laws = [
+        (
+            r"\A A, B \in SUBSET (1..9) : \A f \in [1..9 -> Int] :
+    IsFiniteSet(A) /\ IsFiniteSet(B) /\ A \cap B = {} => Total(f, A \cup B) = Total(f, A) + Total(f, B)",
+            [r" /\ A \cap B = {}", ""],
+        ),
+        (
+            r"\A f \in [1..9 -> Int], k \in 1..5 : Total([f EXCEPT ![k] = 0], 1..5) = Total(f, 1..5) - f[k]",
+            [r"k \in 1..5", r"k \in 1..6"],
+        ),
+        (
+            r"\A s \in Seq(Int) : s # <<>> => Total(s, 1..Len(s)) = s[1] + Total(Tail(s), 1..Len(Tail(s)))",
+            ["s[1]", "s[Len(s)]"],
+        ),
+    ];
+    for (lemma, [right, wrong]) in laws {
+        let (_, certificate) = certify(module(lemma));
+        assert_eq!(replay(&module(&lemma.replace(right, wrong)), &certificate), Ok(vec!["Law".to_owned()]));
+    }
 }

@@ -20,7 +20,7 @@ THEOREM Goal == Init /\ [][Next]_<<turn, free, used>> => [](turn < 2)
 ",
     );
 
-    let types = untyped::well_defined_types(&confirm::source(&front), "Goal");
+    let types = untyped::well_defined_types(&engine::kernel_source::source(&front), "Goal");
     assert_eq!(types["turn"].memberships, [r"turn \in {0, 1}"]);
     assert_eq!(types["free"].memberships, [r"free \in Nat", r"free \in Int \cup {Most}"]);
     assert_eq!(types["used"].memberships, [r"used \subseteq Link"]);
@@ -29,8 +29,10 @@ THEOREM Goal == Init /\ [][Next]_<<turn, free, used>> => [](turn < 2)
 #[test]
 fn conjuncts_of_a_certificate_cannot_imply_each_other() {
     let front = example("VARIABLE x\nTHEOREM Goal == x = 0 /\\ [][x' = x + 1]_x => [](x \\in Int)\n");
-    let (source, formulas) =
-        (confirm::source(&front), ["x = 0", "0 = x", r"x \in Nat", r"x \in Int"].map(str::to_owned));
+    let (source, formulas) = (
+        engine::kernel_source::source(&front),
+        ["x = 0", "0 = x", r"x \in Nat", r"x \in Int"].map(str::to_owned),
+    );
     let is_accepted = |conjuncts: [(usize, bool); 2]| {
         let conjunct = |(at, implied): (usize, bool)| Conjunct {
             name: format!("c{at}"),
@@ -60,7 +62,7 @@ fn conjuncts_of_a_certificate_cannot_imply_each_other() {
 fn a_signature_cannot_assume_itself() {
     let front =
         example("RECURSIVE Half(_)\nHalf(n) == IF n < 2 THEN 0 ELSE Half(n - 2) + 1\nTHEOREM Goal == TRUE\n");
-    let source = confirm::source(&front);
+    let source = engine::kernel_source::source(&front);
     let is_accepted = |formulas: [&str; 3]| {
         let formulas = formulas.map(|it| format!("LAMBDA k : {it}"));
         let step = Step::new("Half#1", Rule::Signature, formulas.to_vec());

@@ -5,7 +5,6 @@ use std::fmt::Write as _;
 
 use engine::driver::{self, Until};
 use engine::load::load_text;
-use engine::resources::StageTimes;
 use indexmap::IndexSet;
 use kernel::proofs::{Proofs, TableauGuide};
 use kernel::term::Term;
@@ -13,6 +12,7 @@ use steps::ConnectedFirst;
 use tests::kernel::{elaborate, usual_pool, written_example};
 use tests::random_specs::Random;
 use untyped::triggers::Selective;
+use verdict::times::StageTimes;
 
 #[test]
 fn all_libraries_can_be_extended_together() {

@@ -3,11 +3,13 @@
 //!
 //! `PAXPROVE_LIVENESS=N` sets the number of systems.
 
+use budget::stop::Stop;
 use checker::{Options, Outcome};
-use engine::verdict::TheoremStatus;
 use tests::random_specs::Random;
-use tests::{Setup, prove, read};
+use tests::{Setup, local_solving, prove, read};
 use vcgen::decompose::Approach;
+use verdict::gate::Demand;
+use verdict::theorem::TheoremStatus;
 
 use super::{is_confirmed, prove_with, status};
 
@@ -108,7 +110,7 @@ fn has_lasso(text: &str, suffix: &str) -> bool {
     let config = format!("SPECIFICATION Spec{suffix} PROPERTY Live{suffix} CHECK_DEADLOCK FALSE");
     let config = lang::config::parse(sources.add("Random.cfg", config.as_str()), &config).value;
     let model =
-        engine::model_check::compile(&mut sources, &front.ast, &front.library, &config).expect("a model");
+        project::model_check::compile(&mut sources, &front.ast, &front.library, &config).expect("a model");
     match checker::check(&model, &Options::default()).outcome {
         Outcome::Complete => false,
         Outcome::Violation(_) => true,
@@ -144,16 +146,15 @@ fn check(seed: u64, tally: &mut Tally) {
     let theorems = "THEOREM A == SpecA => LiveA\n".to_owned()
         + if variant.is_some() { "THEOREM B == SpecB => LiveB\n" } else { "" };
     let text = module(variant.as_ref().unwrap_or(&choices), &theorems);
-    let run = prove(
-        read("Random.tla", &text, &[]),
-        &Setup { rlimit: Some(200_000), may_retry: false, ..Setup::default() },
-    );
+    let mut run = prove(read("Random.tla", &text, &[]), &Setup { may_retry: false, ..Setup::default() });
+    engine::confirm::confirm(&mut run, Demand::Usual, &local_solving(&Stop::default())).expect("a solver");
     let is_proved = status(&run, "A") == TheoremStatus::Proved;
     assert!(!(is_proved && is_false), "seed {seed}: `A` is proved, but has a lasso:\n{text}");
     tally.invalid += u64::from(is_false);
     tally.valid += u64::from(!is_false);
     tally.proved += u64::from(is_proved);
-    tally.confirmed += u64::from(is_proved && is_confirmed(&run, "A"));
+    tally.confirmed +=
+        u64::from(is_proved && run.proof.iter().flat_map(|it| &it.kernel).any(|it| it.confirms("A")));
     let Some(decomposition) = run.front.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
     assert_ne!(status(&run, "B"), TheoremStatus::Proved, "seed {seed}: `B` has a lasso:\n{text}");
     let of_original =
@@ -180,6 +181,6 @@ fn no_property_with_a_lasso_is_proved() {
     }
     eprintln!("{tally:?}");
     assert!(tally.invalid > 0 && tally.transplanted > 0, "{tally:?}");
-    assert!(5 * tally.confirmed >= 2 * tally.proved, "the kernel confirms too few proofs: {tally:?}");
+    assert!(10 * tally.confirmed >= 9 * tally.proved, "the kernel confirms too few proofs: {tally:?}");
     assert!(10 * tally.proved >= 8 * tally.valid, "too few true properties are proved: {tally:?}");
 }

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use engine::verdict::TheoremStatus;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Time};
 use tests::read;
 use vcgen::decompose::Approach;
@@ -11,6 +10,7 @@ use vcgen::decompose::liveness::{
     Argument, ConditionArgument, ConditionUse, Direction, Order, Proof, Rank, Rule,
 };
 use vcgen::program::Program;
+use verdict::theorem::TheoremStatus;
 
 use super::{is_confirmed, prove_with, status};
 

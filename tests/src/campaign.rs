@@ -17,6 +17,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use budget::clock::Stopwatch;
+use budget::stop::Stop;
 use checker::{Confirmation, Limits, Options, Outcome, ViolationKind};
 use engine::attempt::Solving;
 use engine::cache::{Cache, Mode};
@@ -24,12 +25,11 @@ use engine::driver::{self, Front, Run, Until};
 use engine::load::{LoadedModule, load_configured};
 use engine::model::assumptions::Strength;
 use engine::model::{self, ConfiguredModel};
-use engine::model_check;
-use engine::resources::StageTimes;
 use engine::select::Selection;
-use engine::stop::Stop;
-use engine::verdict::TheoremStatus;
 use lang::config::Config;
+use project::model_check;
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
 
 use self::kernel_search::KernelSearch;
 use self::mutants::Mutant;

@@ -1,10 +1,10 @@
 //! A solver and an advisor with which tests run the kernel. An *advisor* is the untrusted code that proposes
 //! the hypotheses and settings of each solver query.
 
-use confirm::pool::Pool;
-use engine::stop::Stop;
+use budget::stop::Stop;
 use kernel::certificate::{Attempt, Triggers};
 use kernel::{Advisor, Answer, GoalView, Query, Role, Solver};
+use untyped::pool::Pool;
 
 /// The Z3 of the tests.
 #[derive(Debug)]
@@ -20,8 +20,8 @@ impl Solver for TestSolver {
 }
 
 /// The axioms that would crowd out the others in a small budget.
-const COSTLY_AXIOMS: [&str; 5] =
-    ["PigeonholeOutside", "Removal", "Listing", "CompleteListing", "FarRemainder"];
+const COSTLY_AXIOMS: [&str; 6] =
+    ["PigeonholeOutside", "Removal", "Listing", "CompleteListing", "FarRemainder", "TailSize"];
 
 /// An advisor that selects every hypothesis, first without and then with the axioms.
 #[derive(Debug)]
@@ -42,6 +42,7 @@ impl Advisor for Everything {
                 triggers,
                 laws: has_axioms,
                 finiteness: has_axioms,
+                injections: has_axioms,
                 depth: [8, 30],
                 rlimit: if has_axioms { 150_000 } else { 60_000 },
                 ..Attempt::default()

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use engine::driver::Run;
-use engine::verdict::{ObligationVerdict, TheoremStatus};
+use engine::statuses::ObligationVerdict;
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances};
@@ -26,6 +26,7 @@ use lang::ids::{Id, IdVec};
 use lang::sort::Sort;
 use lang::typed::{Expr, Module};
 use vcgen::obligation::{ObligationKind, OriginalFormula};
+use verdict::theorem::TheoremStatus;
 
 use crate::random_specs::Random;
 

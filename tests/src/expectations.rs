@@ -11,8 +11,8 @@ use std::path::Path;
 use engine::cache::{Cache, Mode};
 use engine::driver::{self, Run, Until};
 use engine::load::{LoadedModule, load_text};
-use engine::resources::StageTimes;
-use engine::verdict::TheoremStatus;
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
 
 use crate::twin_budget::{Effort, TwinBudget};
 use crate::{Setup, prove_without_witnesses, render_run, root, twin_models};

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use annotate::{InferenceOutcome, infer};
-use engine::stop::Stop;
+use budget::stop::Stop;
 use infer::Options;
 
 use crate::{local_solving, read};

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
+use budget::stop::Stop;
 use engine::driver::Front;
 use engine::load::{LoadedModule, load_text};
-use engine::stop::Stop;
 use kernel::Advisor;
 use kernel::certificate::{ModuleProof, Rule, Step};
 use kernel::check::Kernel;
@@ -42,7 +42,7 @@ pub fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
     let formulas = written.formulas();
     let is_deduced =
         |name: &str| written.steps.iter().any(|step| step.subject == name && step.rule == Rule::Deduction);
-    let source = confirm::source(front);
+    let source = engine::kernel_source::source(front);
     let mut kernel = Kernel::new(&source, [].into(), &TestSolver, &Selective);
     let mut last = None;
     for module in front.library.iter().rev().filter(|it| !it.standard).chain([&front.ast]) {
@@ -144,7 +144,7 @@ fn search(front: &Front, pool: &Pool, samples: &[&dyn Samples], effort: Effort) 
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
         theorem.name.as_ref().map(|name| name.text.clone())
     });
-    let (related, source): (Vec<String>, _) = (theorems.collect(), confirm::source(front));
+    let (related, source): (Vec<String>, _) = (theorems.collect(), engine::kernel_source::source(front));
     let facts = resolve(&front.ast, &front.library, UnparsedNames::default()).value.facts.into_iter();
     let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
 

@@ -22,24 +22,23 @@ pub mod untyped;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use budget::stop::{Reason, Stop};
+use describe::Request;
+use describe::vacuity::VacuityRun;
 use engine::attempt::Solving;
 use engine::cache::Cache;
-use engine::driver::{self, exit};
-use engine::driver::{Front, Run, Until};
-use engine::exit::ExitStatus;
+use engine::driver::{self, Front, Run, Until, search_status};
 use engine::load::load_text;
-use engine::resources::StageTimes;
 use engine::select::Selection;
 use engine::solvers::Backends;
-use engine::stop::{Reason, Stop};
 use lang::diag::Diagnostic;
-use report::Request;
-use report::findings::proof_diagnostics;
 use report::text::Style;
-use report::vacuity::VacuityRun;
 use solver::backend::Limits;
 use solver::discharge::CallCache;
 use studies::vacuity;
+use verdict::exit::ExitStatus;
+use verdict::times::StageTimes;
+use verdict::{Policy, Verdict};
 
 pub use crate::solvers::{fresh_z3, z3};
 use crate::untyped::Untyped;
@@ -202,10 +201,11 @@ pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, E
         let (found, status) = (looked.findings(), looked.exit());
         return (looked.run.front, found, status);
     }
-    let search = ["violated", "false-step"].contains(&code).then_some(Duration::from_secs(600));
+    let search =
+        ["violated", "false-step", "liveness-premise"].contains(&code).then_some(Duration::from_secs(600));
     let may_prove_untyped = code == "missing-citation" || engine::written::FAILURE_CODES.contains(&code);
     let run = prove(front, &Setup { search, may_prove_untyped, ..Setup::default() });
-    let (found, status) = (all_findings(&run), exit(&run));
+    let (found, status) = (all_findings(&run), search_status(&run));
     (run.front, found, status)
 }
 
@@ -222,13 +222,13 @@ pub fn extract_example(example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
         return (front, found, ExitStatus::Usage);
     };
     let run = prove(front, &Setup { rlimit: Some(200_000), may_redecompose: false, ..Setup::default() });
-    let (found, status) = (extraction.unproved_locality(&run, false), exit(&run));
+    let (found, status) = (extraction.unproved_locality(&run, false), search_status(&run));
     (run.front, found, status)
 }
 
 /// Returns all diagnostics of a run.
 pub fn all_findings(run: &Run) -> Vec<Diagnostic> {
-    run.front.diagnostics.iter().cloned().chain(proof_diagnostics(run, &request())).collect()
+    run.front.diagnostics.iter().cloned().chain(verdict_of(run).proof_diagnostics(false)).collect()
 }
 
 /// Renders all diagnostics of a run as plain text.
@@ -238,12 +238,17 @@ pub fn render_run(run: &Run) -> String {
 
 /// Renders diagnostics as plain text.
 pub fn render_diagnostics(front: &Front, findings: &[Diagnostic]) -> String {
-    report::text::render_diagnostics(&front.sources, findings, Style { is_colored: false, detail: 1 })
+    report::diagnostics::render_diagnostics(&front.sources, findings, Style { is_colored: false, detail: 1 })
 }
 
-/// A request without options.
+/// The request of a test that does not ask the kernel.
 pub fn request() -> Request {
-    Request::default()
+    Request { policy: Policy::without_kernel(), ..Request::default() }
+}
+
+/// The verdict on a run, under [`request`].
+pub fn verdict_of(run: &Run) -> Verdict {
+    describe::judge(run, &request())
 }
 
 /// The files of a folder with this extension, sorted, with their stems.

@@ -4,25 +4,23 @@
 //! Invariant: a generated module is well sorted and depends only on the seed. Most conjuncts quantify over
 //! the elements of one variable, so that a fair share of the actions preserve a fair share of them.
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 use std::fmt::Write as _;
 
 /// A seeded xorshift random number generator.
 #[derive(Clone, Debug)]
-pub struct Random(u64);
+pub struct Random(SplitMix64);
 
 impl Random {
     /// A generator for a seed.
     pub fn new(seed: u64) -> Self {
-        Self(seed.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
+        Self(SplitMix64::seed_from_u64(seed))
     }
 
     /// A number below `n`.
     pub fn below(&mut self, n: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        let n = u64::try_from(n.max(1)).unwrap_or(u64::MAX);
-        usize::try_from((self.0 >> 11) % n).unwrap_or_default()
+        self.0.random_range(0..n.max(1))
     }
 
     /// Picks a random item.

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::{env, thread};
 
+use budget::stop::Stop;
 use engine::solvers::{Backends, SolverPool};
-use engine::stop::Stop;
 use harness::answers::{self, KeptAnswers};
 use solver::backend::Backend;
 use solver::worker::WorkerCommand;

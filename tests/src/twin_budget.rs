@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::time::Duration;
 
+use budget::stop::Stop;
 use engine::cache::{Cache, Mode};
 use engine::driver::Run;
 use engine::solvers::Backends;
-use engine::stop::Stop;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::discharge::CallCache;
 use vcgen::vc::{Stage, Vc};

@@ -6,15 +6,15 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use budget::stop::Stop;
 use engine::configuration::Configuration;
 use engine::driver::{self, Front, Until};
 use engine::load::LoadedModule;
 use engine::model;
-use engine::resources::StageTimes;
-use engine::stop::Stop;
-use engine::verdict::TheoremStatus;
 use lang::sort::Sort;
 use lang::source::Span;
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
 
 use crate::expectations::{FILE, load};
 use crate::{Setup, local_solving, prove_without_witnesses};

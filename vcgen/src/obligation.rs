@@ -187,6 +187,9 @@ pub struct Part {
     pub candidates: Vec<CandidateProof>,
 }
 
+/// The name of the candidate proof that a branch leaves the abstract state unchanged.
+pub const STUTTERS: &str = "unchanged";
+
 /// One candidate proof of a part: a guess at the abstract step that the branch simulates.
 #[derive(Clone, Debug)]
 pub struct CandidateProof {

@@ -59,7 +59,9 @@ impl Search<'_> {
         };
         let has_passed = matches!(outcome, Outcome::Complete | Outcome::Stopped(Limit::Depth | Limit::Exit))
             && self.ledger.totals.n_passed == 0;
-        let asymmetry = (has_passed && self.options.tests_symmetry).then(|| self.find_asymmetry()).flatten();
+        let is_complete = matches!(outcome, Outcome::Complete);
+        let asymmetry =
+            (has_passed && self.options.tests_symmetry).then(|| self.find_asymmetry(is_complete)).flatten();
         let coverage = self.coverage();
         let mut bounded: Vec<_> =
             self.workers.iter().flat_map(|worker| worker.m.effects.bounded.clone()).collect();

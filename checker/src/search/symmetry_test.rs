@@ -35,7 +35,7 @@ struct Test<'a> {
 
 impl Search<'_> {
     /// The warning for two reachable states of one orbit that behave differently, if the sample has any.
-    pub(super) fn find_asymmetry(&self) -> Option<Diagnostic> {
+    pub(super) fn find_asymmetry(&self, is_complete: bool) -> Option<Diagnostic> {
         let model = self.model;
         let symmetry = self.workers[0].fingerprinter.symmetry.clone()?;
         // Such a model may treat even equal states differently.
@@ -50,7 +50,8 @@ impl Search<'_> {
             Test { model, orbits: Fingerprinter::without_view(m.n_variables, symmetry), m, random: 0 };
         let n_states = self.ledger.origins.len();
         let n_steps = MIN_STEPS.min(20 * n_states) + n_states / STATES_PER_STEP;
-        test.walk(n_steps, self.ledger.totals.depth).ok().flatten()
+        // A complete search has also taken the steps from its last level, and has found only known orbits.
+        test.walk(n_steps, self.ledger.totals.depth + usize::from(is_complete)).ok().flatten()
     }
 }
 

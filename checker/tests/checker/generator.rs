@@ -7,6 +7,9 @@
 //! of integers to integers), `H` (function from `Node` to records), and the actions `X`, `Y` and `A`, which
 //! assign `x`, `s` and both.
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
+
 /// The declarations that generated expressions use.
 pub(crate) const PRELUDE: &str = r"EXTENDS Integers, Sequences, FiniteSets, TLC
 CONSTANTS Node, n1, n2, n3
@@ -80,7 +83,7 @@ fn grammar(kind: char) -> (&'static str, &'static str) {
 
 /// A source of random expressions.
 pub(crate) struct Generator {
-    state: u64,
+    random: SplitMix64,
     n_names: usize,
     /// Whether a few subexpressions have the wrong kind.
     pub(crate) mixes_kinds: bool,
@@ -92,14 +95,12 @@ impl Generator {
     /// A generator whose expressions may read these variables.
     pub(crate) fn new(seed: u64, variables: &[(char, &str)]) -> Self {
         let scope = variables.iter().map(|(kind, name)| (*kind, (*name).to_owned())).collect();
-        Self { state: seed, n_names: 0, mixes_kinds: false, scope }
+        Self { random: SplitMix64::seed_from_u64(seed), n_names: 0, mixes_kinds: false, scope }
     }
 
-    /// A number below `bound`, by Knuth's linear congruential generator.
+    /// A number below `bound`.
     fn below(&mut self, bound: usize) -> usize {
-        self.state =
-            self.state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        usize::try_from(self.state >> 33).unwrap() % bound
+        self.random.random_range(0..bound)
     }
 
     fn pick(&mut self, alternatives: &'static str) -> &'static str {

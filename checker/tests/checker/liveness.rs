@@ -3,6 +3,8 @@
 use std::fmt::Write as _;
 
 use checker::{Confirmation, Limit, Limits, Options, Outcome, Report, Settings, Value, ViolationKind};
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 
 use crate::{check_both, compile};
 
@@ -186,12 +188,11 @@ enum Formula {
     Binary(&'static str, Box<Formula>, Box<Formula>),
 }
 
-struct Random(u64);
+struct Random(SplitMix64);
 
 impl Random {
     fn below(&mut self, n: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) % n
+        self.0.random_range(0..n)
     }
 
     fn relation(&mut self, percent: u64) -> Relation {
@@ -298,7 +299,7 @@ fn random_systems_agree_with_a_brute_force_search() {
     let n_systems = std::env::var("PAXPROVE_LASSOS").map_or(400, |n| n.parse().unwrap());
     let (mut n_holding, mut n_loops) = (0, 0);
     for seed in 0..n_systems {
-        let mut random = Random(seed);
+        let mut random = Random(SplitMix64::seed_from_u64(seed));
         let next = random.relation(70);
         let mut fairness = vec![Formula::Weak(if random.below(3) > 0 { next } else { random.action(&next) })];
         for _ in 0..random.below(4) {

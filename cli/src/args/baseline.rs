@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use engine::options::Options;
 
-use super::{CacheOptions, Input, SolverLimits, TableFormat};
+use super::{CacheOptions, Input, SolverLimits, TableFormat, Waiver};
 
 /// Arguments of `baseline`.
 #[derive(Clone, Debug, Args)]
@@ -50,6 +50,12 @@ pub struct BaselineOptions {
     /// Seconds of counterexample search for each unproved obligation; 0 disables the search
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
+    /// Check the written proofs, and fail unless each step holds; a theorem with one gets no other proof
+    #[arg(long)]
+    pub require_steps: bool,
+    /// Whether a proof counts without the kernel.
+    #[command(flatten)]
+    pub waiver: Waiver,
     /// Cache options.
     #[command(flatten)]
     pub caching: CacheOptions,
@@ -68,9 +74,6 @@ pub struct Write {
     /// The modules and solver options.
     #[command(flatten)]
     pub subject: BaselineOptions,
-    /// Do not run the kernel, and do not record which theorems it confirms
-    #[arg(long)]
-    pub no_kernel: bool,
 }
 
 /// Arguments of `baseline check` and `baseline diff`.
@@ -92,8 +95,8 @@ pub struct Compare {
     /// default: fail if the number grows by a fifth
     #[arg(long, value_name = "X", value_parser = ratio)]
     pub max_growth: Option<f64>,
-    /// Run the kernel, and fail unless it still confirms each theorem that is recorded as confirmed
-    #[arg(long)]
+    /// Also fail if a theorem that is recorded as confirmed is now only checked by a complete search
+    #[arg(long, conflicts_with = "no_kernel")]
     pub require_confirmed: bool,
     /// Fail if the baseline has no statements or scopes, or has the costs of another solver or encoding
     #[arg(long)]

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use solver::backend::DEFAULT_MEMORY_MB;
 
-use super::CacheOptions;
+use super::{CacheOptions, Waiver};
 
 /// Arguments of `try`.
 #[derive(Clone, Debug, Args)]
@@ -47,6 +48,12 @@ pub struct Try {
     /// The output format
     #[arg(long, value_enum, default_value_t = AnswerFormat::Human)]
     pub format: AnswerFormat,
+    /// Memory limit for each solver process, in megabytes
+    #[arg(long, value_name = "MB", default_value_t = DEFAULT_MEMORY_MB, value_parser = clap::value_parser!(u32).range(1..))]
+    pub memory: u32,
+    /// Whether a proof counts without the kernel.
+    #[command(flatten)]
+    pub waiver: Waiver,
     /// Cache options.
     #[command(flatten)]
     pub caching: CacheOptions,

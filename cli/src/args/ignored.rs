@@ -27,7 +27,8 @@ const RULES: &[Rule] = &[
         &["color", "verbose", "quiet", "progress", "time-limit"],
     ),
     Rule::new(&["cache", "mcp"], &["color", "verbose", "quiet", "progress"]),
-    Rule::new(&["list", "show", "translate"], &["verbose", "quiet", "progress"]),
+    Rule::new(&["list", "show", "translate"], &["verbose", "quiet"]),
+    Rule::new(&["show", "translate"], &["progress"]),
     Rule::new(&["doctor", "lsp"], &["color", "quiet", "progress"]),
     // These read no module, or those of strangers.
     Rule::new(

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use verdict::gate::Demand;
 
 use super::{Input, TableFormat};
 
@@ -10,20 +11,35 @@ use super::{Input, TableFormat};
 #[derive(Clone, Debug, Args)]
 pub struct KernelOptions {
     /// Give the kernel no limit and no cache, and exit 0 only if it confirms every theorem
-    #[arg(long, conflicts_with_all = ["only", "shard"], help_heading = None::<&str>, hide_short_help = true)]
+    #[arg(long, conflicts_with_all = ["only", "shard", "no_kernel"], help_heading = None::<&str>, hide_short_help = true)]
     pub kernel: bool,
-    /// Do not run the kernel, which by default confirms the proved theorems within a budget
-    #[arg(long, conflicts_with_all = ["kernel", "certificate"], help_heading = None::<&str>, hide_short_help = true)]
-    pub no_kernel: bool,
+    /// Whether a proof counts without it.
+    #[command(flatten)]
+    pub waiver: Waiver,
     /// Write a certificate for `paxprove confirm` to this file; implies --kernel
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["only", "shard"], help_heading = None::<&str>, hide_short_help = true)]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["only", "shard", "no_kernel"], help_heading = None::<&str>, hide_short_help = true)]
     pub certificate: Option<PathBuf>,
 }
 
 impl KernelOptions {
-    /// Whether the run fails unless the kernel confirms every theorem.
-    pub fn is_required(&self) -> bool {
-        self.kernel || self.certificate.is_some()
+    /// What the kernel must check.
+    pub fn demand(&self) -> Demand {
+        if self.kernel || self.certificate.is_some() { Demand::Strict } else { self.waiver.demand() }
+    }
+}
+
+/// Whether a proof counts without the kernel.
+#[derive(Clone, Debug, Args)]
+pub struct Waiver {
+    /// Accept proofs without the kernel's check
+    #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
+    pub no_kernel: bool,
+}
+
+impl Waiver {
+    /// What the kernel must check.
+    pub fn demand(&self) -> Demand {
+        if self.no_kernel { Demand::Waived } else { Demand::Usual }
     }
 }
 

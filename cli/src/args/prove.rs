@@ -100,17 +100,14 @@ impl Prove {
     pub fn step_options(&self) -> engine::written::StepOptions {
         engine::written::StepOptions {
             is_required: self.require_steps,
-            is_uncached: self.kernel.is_required(),
+            is_uncached: self.kernel.demand() == verdict::gate::Demand::Strict,
         }
     }
 }
 
 /// Parses a value of `--deny`.
 fn warning_code(text: &str) -> Result<String, String> {
-    // Earlier releases have these two.
-    if ["cited-formula", "cited-instance", report::caveats::ALL_WARNINGS].contains(&text)
-        || engine::stdlib::error_page(text).is_some()
-    {
+    if text == verdict::ALL_WARNINGS || project::stdlib::error_page(text).is_some() {
         Ok(text.to_owned())
     } else {
         Err("no diagnostic has this code; `paxprove explain` lists the codes".to_owned())

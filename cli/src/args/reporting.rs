@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use report::OutputFormat;
+use describe::OutputFormat;
 
 /// The formats in which a result is reported.
 #[derive(Clone, Debug, Args)]
@@ -102,8 +102,8 @@ pub enum SchemaOf {
     /// `vacuity --format json`.
     Vacuity,
     /// `model-check --format json`.
-    #[value(alias = "model-check")]
-    Simulate,
+    #[value(alias = "simulate")]
+    ModelCheck,
     /// `infer --format json`.
     Infer,
     /// `try --format json`.
@@ -114,10 +114,12 @@ pub enum SchemaOf {
     MutateOut,
     /// `stability --format json`.
     Stability,
-    /// `certify --format json`.
-    Certify,
-    /// `conform --format json`.
-    Conform,
+    /// `cross-check --format json`.
+    #[value(alias = "certify")]
+    CrossCheck,
+    /// `validate-trace --format json`.
+    #[value(alias = "conform")]
+    ValidateTrace,
     /// A line of `--progress json`.
     Progress,
 }

@@ -5,26 +5,27 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, bail};
-use engine::attempt::Solving;
-use engine::cache::Cache;
-use engine::driver::{self, exit};
-use engine::driver::{Front, Run, Until};
-use engine::event::Event;
-use engine::exit::ExitStatus;
-use engine::search::stored::StoredProof;
-use engine::select::Selection;
-use report::Request;
-use report::baseline::{
+use describe::Request;
+use describe::baseline::{
     BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_summary, render_write_result,
 };
+use engine::attempt::Solving;
+use engine::cache::Cache;
+use engine::confirm::confirm;
+use engine::driver::{self, Front, Run, Until, search_status};
+use engine::event::Event;
+use engine::search::stored::StoredProof;
+use engine::select::Selection;
+use engine::written::StepOptions;
 use report::text::Style;
 use studies::baseline::compare::{Thresholds, ids_needing_medians};
-use studies::baseline::configuration_name;
 use studies::baseline::requirements::{Requirements, compare_requiring};
-use studies::baseline::{Baseline, add_medians, file, observe};
+use studies::baseline::{Baseline, add_medians, configuration_name, file, observe};
+use verdict::Policy;
+use verdict::exit::ExitStatus;
 
 use super::Output;
-use super::prove::kernel::KernelRun;
+use super::prove::policy;
 use crate::args::TableFormat;
 use crate::args::baseline::{Action, Baseline as Args, BaselineOptions, Compare, Write};
 use crate::progress::ProgressWatcher;
@@ -51,22 +52,20 @@ fn write_baselines(args: &Write, style: Style, supervisor: &Supervisor) -> Resul
         let (mut run, solving) = prove.run(options.limits.rlimit, last)?;
         // `check` replays the proof without the attempts that have led to it, so that is what is measured.
         let found = run.proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty());
-        if let Some(found) = found.filter(|_| exit(&run) == ExitStatus::Proved) {
+        if let Some(found) = found.filter(|_| search_status(&run) == ExitStatus::Proved) {
             (run, _) = prove.run(options.limits.rlimit, found)?;
         }
 
-        let ended = exit(&run);
-        let may_solve = !solving.cache.is_some_and(Cache::is_enforced);
-        if ended == ExitStatus::Proved && may_solve && !args.no_kernel {
-            prove.kernel.confirm(&mut run)?;
-        }
+        confirm(&mut run, request.policy.kernel, &solving)?;
+        let verdict = describe::judge(&run, &request);
+        let ended = verdict.status();
         let measured =
             if ended == ExitStatus::Proved { measure_baseline(&run, &solving) } else { Err(ended) };
         match &measured {
             Ok(baseline) => file::write(path, baseline)?,
             Err(ended) => status = status.and(*ended),
         }
-        out.push_str(&render_write_result(&run, path, measured.as_ref().ok(), &request, style));
+        out.push_str(&render_write_result(&verdict, path, measured.as_ref().ok(), style));
         Ok(())
     })?;
     Ok(Output { text: out, status })
@@ -103,6 +102,7 @@ fn check_baselines(
         is_confirmation_required: args.require_confirmed,
         is_comparison_required: args.require_comparable,
     };
+    let request = request(options, style);
     let mut modules = Vec::new();
     for_each_module(options, style, supervisor, &mut |path, prove| {
         let old = match file::read(path) {
@@ -123,26 +123,24 @@ fn check_baselines(
             modules.push(BaselineCheck::without_baseline(prove.file, &problem));
             return Ok(());
         }
-        if args.require_confirmed {
-            prove.kernel.confirm(&mut run)?;
-        }
+        confirm(&mut run, request.policy.kernel, &solving)?;
+        let verdict = describe::judge(&run, &request);
         let outcome = match observe_changes(&run, &old, &solving) {
             Some(new) => {
                 let comparison = compare_requiring(&old, &new, &thresholds, &requirements);
-                let status = judge(exit(&run), comparison.exit());
+                let status = judge(verdict.status(), comparison.exit());
                 ComparisonOutcome::Compared { status, comparison }
             }
-            None => ComparisonOutcome::Stopped { status: exit(&run).and(ExitStatus::Undecided) },
+            None => ComparisonOutcome::Stopped { status: verdict.status().and(ExitStatus::Undecided) },
         };
-        modules.push(BaselineCheck { file: prove.file.to_owned(), run: Some(run), outcome });
+        modules.push(BaselineCheck { file: prove.file.to_owned(), verdict: Some(verdict), outcome });
         Ok(())
     })?;
     let status = modules.iter().map(BaselineCheck::status).fold(ExitStatus::Proved, ExitStatus::and);
     let is_whole = matches!(judge(ExitStatus::Proved, ExitStatus::Regressed), ExitStatus::Proved);
     let text = match args.format {
         TableFormat::Text => {
-            let request = request(options, style);
-            let texts = modules.iter().map(|module| render_comparison(module, is_whole, &request, style));
+            let texts = modules.iter().map(|module| render_comparison(module, is_whole, style));
             texts.collect::<Vec<_>>().join("\n") + &render_summary(&modules)
         }
         TableFormat::Json => render_json(&modules, status)?,
@@ -163,7 +161,6 @@ struct ModuleProver<'a> {
     file: &'a Path,
     run: &'a dyn Fn(Option<u32>, StoredProof) -> Result<Run>,
     solving: &'a dyn Fn(Option<u32>) -> Solving<'a>,
-    kernel: &'a KernelRun<'a>,
 }
 
 impl<'a> ModuleProver<'a> {
@@ -187,13 +184,12 @@ fn for_each_module(
     // Unsat cores cached by other runs would change the costs.
     let cache = options.caching.open()?.map(Cache::without_hints);
     let session = session(supervisor, options.options(), cache)?;
-    let engine_options = options.options();
-    let kernel = KernelRun::reproducible(&session, &engine_options, &supervisor.stop);
+    let steps = StepOptions { is_required: options.require_steps, ..StepOptions::default() };
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
     for file in &input.files {
         let solving =
-            |rlimit: Option<u32>| Solving { rlimit, ..session.solving(&supervisor.stop, &on_event) };
+            |rlimit: Option<u32>| Solving { rlimit, steps, ..session.solving(&supervisor.stop, &on_event) };
         let run = |rlimit: Option<u32>, stored: StoredProof| {
             if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
                 session.warm_up();
@@ -206,7 +202,7 @@ fn for_each_module(
         let usual =
             || file::default_path(input.config.as_ref().filter(|_| input.files.len() == 1).unwrap_or(file));
         let path: PathBuf = baseline.clone().unwrap_or_else(usual);
-        work(&path, &ModuleProver { file, run: &run, solving: &solving, kernel: &kernel })?;
+        work(&path, &ModuleProver { file, run: &run, solving: &solving })?;
         if let Some(cache) = session.cache() {
             cache.mark_seen(file);
         }
@@ -225,6 +221,10 @@ fn request(subject: &BaselineOptions, style: Style) -> Request {
         config: subject.input.config.clone(),
         options: subject.options(),
         show_all: style.detail > 1,
+        policy: Policy {
+            rejects_deadlock: false,
+            ..policy(subject.waiver.demand(), &subject.options(), subject.require_steps)
+        },
         ..Request::default()
     }
 }

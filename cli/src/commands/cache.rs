@@ -8,8 +8,8 @@ use anyhow::{Context, Result};
 use engine::cache::archive::{ArchiveSummary, export, import};
 use engine::cache::default_folder;
 use engine::cache::folder::{CacheFolder, CacheStatistics};
-use engine::exit::ExitStatus;
-use engine::wording::counted;
+use verdict::exit::ExitStatus;
+use verdict::wording::counted;
 
 use super::Output;
 use crate::args::{Cache as Args, CacheCommand};

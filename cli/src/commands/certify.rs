@@ -4,22 +4,22 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use engine::driver::{self, exit};
-use engine::driver::{Run, Until};
+use describe::{line_without_kernel, module_diagnostics};
+use engine::driver::{self, Run, Until, search_status};
 use engine::event::Event;
-use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::recheck::recheck;
 use engine::select::Selection;
-use engine::wording::counted;
 use indexmap::IndexMap;
 use report::json::millis;
 use report::schema_enums;
-use report::text::{Style, module_diagnostics, verdict_line};
+use report::text::Style;
 use schemars::JsonSchema;
 use serde::Serialize;
 use solver::cvc5::Cvc5;
 use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
+use verdict::exit::ExitStatus;
+use verdict::wording::counted;
 
 use super::Output;
 use crate::args::{Certify, TableFormat};
@@ -72,7 +72,7 @@ fn status(run: &Run, certified: &[CrossCheck]) -> ExitStatus {
         CrossCheckOutcome::GaveUp(_) | CrossCheckOutcome::Stopped => ExitStatus::Undecided,
         CrossCheckOutcome::Disagreement => ExitStatus::Internal,
     };
-    certified.iter().map(of_one).fold(exit(run), ExitStatus::and)
+    certified.iter().map(of_one).fold(search_status(run), ExitStatus::and)
 }
 
 /// The number of queries with each result.
@@ -116,7 +116,7 @@ fn tallies(certified: &[CrossCheck]) -> IndexMap<&'static str, Tally> {
 fn render_text(module: &CrossCheckedModule, version: &str, style: Style) -> String {
     let run = &module.run;
     let mut out = module_diagnostics(&run.front, &run.front.diagnostics, style);
-    let _ = writeln!(out, "{}: Z3: {}", run.front.file.display(), verdict_line(run, exit(run)));
+    let _ = writeln!(out, "{}: Z3: {}", run.front.file.display(), line_without_kernel(run));
     let tallies = tallies(&module.certified);
     if style.detail > 0 {
         let _ = writeln!(

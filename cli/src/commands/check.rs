@@ -3,13 +3,15 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
+use describe::{Request, module_diagnostics};
 use engine::driver::{self, Run, Until};
-use engine::wording::counted;
-use report::short::format_diagnostic;
-use report::text::{Style, module_diagnostics};
-use report::{Request, combined_exit_status, json};
+use report::diagnostics::format_diagnostic;
+use report::json;
+use report::text::Style;
 use schemars::JsonSchema;
 use serde::Serialize;
+use verdict::Policy;
+use verdict::wording::counted;
 
 use super::Output;
 use super::mcp::Details;
@@ -25,21 +27,23 @@ pub fn run(args: &Check, style: Style) -> Result<Output> {
         runs.extend(fronts.into_iter().map(|front| Run { front, proof: None, model: None }));
     }
     let include = args.input.include.clone();
-    let request = Request { include, is_check: true, ..Request::default() };
-    Details::send(|| Details::of_runs(&runs, &request));
+    let request =
+        Request { include, policy: Policy { is_check: true, ..Policy::default() }, ..Request::default() };
+    let verdicts = describe::judge_all(&runs, &request);
+    Details::send(|| Details::of_verdicts(&verdicts));
 
+    let status = verdict::combined_status(&verdicts);
     let render = |format, style| match format {
         ReportFormat::Human => Ok(render_human(&runs, style)),
         ReportFormat::Short => Ok(render_short(&runs)),
         ReportFormat::Json => Ok(render_json(&runs)?),
-        ReportFormat::Jsonl => Ok(render_jsonl(&runs, &request)?),
+        ReportFormat::Jsonl => Ok(render_jsonl(&runs, status.code())?),
         ReportFormat::Github
         | ReportFormat::GithubSummary
         | ReportFormat::Sarif
         | ReportFormat::Junit
-        | ReportFormat::Html => report::render(format.into(), &runs, &request, style),
+        | ReportFormat::Html => describe::render(format.into(), &runs, &verdicts, &request, style),
     };
-    let status = combined_exit_status(&runs, &request);
     let plain = Style { is_colored: false, ..style };
     let emitted = emit::emit_all(&args.reporting, |format| render(format, plain));
     Ok(Output { text: render(args.reporting.format, style)?, status: status.and(emitted) })
@@ -130,14 +134,13 @@ fn render_json(runs: &[Run]) -> serde_json::Result<String> {
     Ok(text)
 }
 
-fn render_jsonl(runs: &[Run], request: &Request) -> serde_json::Result<String> {
+fn render_jsonl(runs: &[Run], exit_code: u8) -> serde_json::Result<String> {
     let mut lines = Vec::new();
     for Run { front, .. } in runs {
         let messages = front.diagnostics.iter().map(|it| json::message(&front.sources, it));
         lines.extend(messages.map(|message| Line::Diagnostic { message }));
         lines.push(Line::File { name: front.file.display().to_string(), well_formed: !front.has_errors() });
     }
-    let exit_code = combined_exit_status(runs, request).code();
     lines.push(Line::Summary { schema_version: json::SCHEMA_VERSION, exit_code });
     let lines: serde_json::Result<Vec<String>> = lines.iter().map(serde_json::to_string).collect();
     Ok(lines?.join("\n") + "\n")

@@ -6,29 +6,32 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use confirm::pool::Pool;
-use engine::confirmation::{Confirmation, TheoremConfirmation};
+use budget::stop::Stop;
+use engine::confirm::confirmation;
 use engine::event::unwatched;
-use engine::exit::ExitStatus;
-use engine::files::{self, InputKind};
 use engine::load::LoadedModule;
 use engine::model::ConfiguredModel;
+use engine::model::facts::untested_text;
 use engine::options::Options;
-use engine::resources::StageTimes;
 use engine::select::Selection;
 use engine::solvers::{Backends, SolverPool};
-use engine::stop::Stop;
-use engine::unnamed::UnnamedFacts;
-use engine::wording::listed;
 use engine::{driver, load, omissions, written};
 use kernel::certificate::{Certificate, Rule};
-use kernel::check::{Report, check};
+use kernel::check::check;
 use lang::ast;
 use lang::diag::{Checked, Severity};
 use lang::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use lang::source::Span;
 use lang::typed::FactKind;
+use project::files::{self, InputKind};
 use report::text::Style;
+use untyped::pool::Pool;
+use verdict::confirmation::{Confirmation, TheoremConfirmation};
+use verdict::exit::ExitStatus;
+use verdict::gate::status_of_certificate;
+use verdict::times::StageTimes;
+use verdict::unnamed::UnnamedFacts;
+use verdict::wording::listed;
 
 use super::Output;
 use crate::args::{Confirm, TableFormat};
@@ -43,9 +46,8 @@ const BUDGET_FACTOR: u32 = 10;
 pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let [file] = &args.input.files[..] else { bail!("`confirm` takes one module") };
     let name = args.certificate.display();
-    let bytes =
-        files::read(&args.certificate, InputKind::Source).with_context(|| format!("cannot read `{name}`"))?;
-    let text = lang::decode::decode(&bytes).with_context(|| format!("`{name}` is not a text file"))?.text;
+    let text = files::read_text(&args.certificate, InputKind::Source)
+        .with_context(|| format!("cannot read `{name}`"))?;
     let mut certificate: Certificate =
         serde_json::from_str(&text).with_context(|| format!("`{name}` is not a certificate"))?;
     let steps = certificate.modules.iter_mut().flat_map(|module| &mut module.steps);
@@ -78,10 +80,15 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
     let proved = confirmed_by_steps(file, &loaded, args.jobs, supervisor)?;
     let confirm = |model: Option<&ConfiguredModel>| {
+        let source = engine::kernel_source::source_of(
+            loaded.sources.clone(),
+            loaded.root.clone(),
+            loaded.library.clone(),
+            model,
+        );
         let source =
-            confirm::source_of(loaded.sources.clone(), loaded.root.clone(), loaded.library.clone(), model);
-        let source = kernel::Source { proved: proved.clone(), ..source };
-        let report = check(&source, &certificate, &pool, &confirm::triggers::Selective);
+            kernel::Source { proved: [(loaded.root.name.text.clone(), proved.clone())].into(), ..source };
+        let report = check(&source, &certificate, &pool, &untyped::triggers::Selective);
         let mismatch = |message| anyhow!("`{name}` does not match `{}`: {message}", file.display());
         let confirmation = confirmation(report.map_err(|error| mismatch(error.message))?, &pool)?;
 
@@ -96,7 +103,7 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
         Ok((confirmation, untested.with_context(|| format!("`{name}` does not cover the configured model"))?))
     };
     let is_confirmed = |result: &Result<(Confirmation, _)>| {
-        result.as_ref().is_ok_and(|it| it.0.status() == ExitStatus::Proved)
+        result.as_ref().is_ok_and(|it| status_of_certificate(&it.0) == ExitStatus::Proved)
     };
     let (mut result, mut dropped) = (confirm(loaded.model.as_ref()), Vec::new());
     // The certificate does not say which family its proof was made for.
@@ -123,7 +130,7 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
         withhold(&mut confirmation, &reason);
     }
     withhold_added(&mut confirmation, &stated_assumptions(&module, &loaded), untested.as_deref());
-    let status = confirmation.status();
+    let status = status_of_certificate(&confirmation);
     let verdict = if status == ExitStatus::Proved { "CONFIRMED\n" } else { "NOT CONFIRMED\n" };
     let without =
         if dropped.is_empty() { String::new() } else { format!("kernel: without {}\n", listed(&dropped)) };
@@ -146,7 +153,7 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
                 let _ = writeln!(text, "  {}: {result}", theorem.name);
             }
             text += &without;
-            text.extend(untested.and_then(|names| report::model::untested_line(&names)));
+            text.extend(untested.and_then(|names| untested_text(&names).map(|it| format!("note: {it}\n"))));
             if status == ExitStatus::Proved {
                 text += "note: side checks, such as those for vacuity, are run only by `prove`\n";
             }
@@ -235,7 +242,7 @@ fn ambiguous_name<'c>(
 }
 
 fn unconfirmed(name: String, reason: String) -> TheoremConfirmation {
-    TheoremConfirmation { name, proved_at: None, outcome: Err(reason) }
+    TheoremConfirmation { name, outcome: Err(reason), is_searched: false }
 }
 
 /// The theorems and the configured properties of the main module of a file, for a certificate of another module.
@@ -293,25 +300,9 @@ fn test_on_model(model: &ConfiguredModel, adds: &[String]) -> Result<Vec<String>
     Ok(untested)
 }
 
-pub(super) fn pool(options: &Options, stop: &Stop) -> Result<Pool> {
+fn pool(options: &Options, stop: &Stop) -> Result<Pool> {
     let solvers = SolverPool::new(worker_command()?);
     Ok(Pool::new((0..options.n_workers().max(1)).map(|it| solvers.backend(it, stop)), options.limits(), stop))
-}
-
-/// The kernel's report, for a run in which all theorems must be confirmed.
-pub(super) fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> {
-    if let Some(error) = pool.take_error() {
-        return Err(error).context("the kernel cannot query the solver");
-    }
-    let theorems = report.theorems.into_iter();
-    let theorems =
-        theorems.map(|it| TheoremConfirmation { name: it.name, proved_at: None, outcome: it.outcome });
-    Ok(Confirmation {
-        theorems: theorems.collect(),
-        assumptions: report.assumptions,
-        n_goals: report.n_goals,
-        is_required: true,
-    })
 }
 
 /// The theorems whose written proofs the kernel confirms. Such a proof is its own certificate.

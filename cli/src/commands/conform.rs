@@ -12,22 +12,22 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
+use budget::stop::Reason;
 use checker::{Evaluator, Limit, Named, Program, Task};
 use conform::{Layout, Log, Outcome, Report};
 use engine::configuration::module_path;
-use engine::exit::ExitStatus;
-use engine::files::{self, InputKind};
 use engine::load::{LoadedModule, load_configured};
-use engine::model_check::{Prepared, prepare};
 use engine::omissions;
-use engine::stop::Reason;
-use engine::unnamed::UnnamedFacts;
-use engine::wording::listed;
 use indexmap::IndexSet;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::typed::TemporalOp;
+use project::files::{self, InputKind};
+use project::model_check::{Prepared, prepare};
 use report::text::Style;
+use verdict::exit::ExitStatus;
+use verdict::unnamed::UnnamedFacts;
+use verdict::wording::listed;
 
 use super::Output;
 use super::model_check::constant_binding;

@@ -4,24 +4,25 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
+use describe::Request;
+use describe::conjuncts::{AnswersSoFar, Shown, render_json, render_rest};
 use engine::attempt::Solving;
 use engine::configuration::module_path;
 use engine::conjuncts::{Judged, Judging, judge_with};
 use engine::driver::Front;
 use engine::event::Event;
-use engine::exit::ExitStatus;
-use engine::files::{self, InputKind};
 use engine::load::load_configured;
 use engine::options::{Options, ProofRequest};
 use engine::select::Selection;
-use report::Request;
-use report::conjuncts::{AnswersSoFar, Shown, render_json, render_rest};
+use project::files::{self, InputKind};
 use report::text::Style;
+use verdict::Policy;
+use verdict::exit::ExitStatus;
+use verdict::gate::Demand;
 
-use super::Output;
 use super::mcp::Details;
-use super::open_step;
 use super::stored_report::StoredReport;
+use super::{Output, open_step};
 use crate::args::{AnswerFormat, Conjuncts, Try};
 use crate::emit;
 use crate::progress::ProgressWatcher;
@@ -40,6 +41,7 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         jobs: args.jobs,
         rlimit: args.rlimit,
         search: args.search,
+        memory: args.memory,
         allows_dead_actions: true,
         ..Options::default()
     };
@@ -84,8 +86,11 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         let text = if is_human { known.summary(reason) + "\n" } else { known.render_json(reason)? };
         Ok(Output { text, status: known.exit() })
     };
-    let judgment = supervisor
+    let mut judgment = supervisor
         .with_last_report(last_report, || judge_with(&file, &loaded, &conjuncts, judging, &solving))?;
+    if judgment.search_status() == ExitStatus::Proved {
+        engine::confirm::confirm(&mut judgment.run, args.waiver.demand(), &solving)?;
+    }
     watcher.finish();
     if let Some(cache) = session.cache() {
         cache.finish_run();
@@ -105,16 +110,21 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         skeleton.or_else(|| annotate::conjuncts::with_new_conjuncts(&judgment).filter(|_| args.write));
     let (backup, saved) = emit::save_module(&judgment.run.front, edited.as_deref());
 
+    // Only a success is confirmed, and only it can be refused.
+    let kernel =
+        if judgment.search_status() == ExitStatus::Proved { args.waiver.demand() } else { Demand::Waived };
+    let policy = Policy { kernel, ..Policy::default() };
     let request =
-        Request { include: args.include.clone(), config: args.config.clone(), ..Request::default() };
+        Request { include: args.include.clone(), config: args.config.clone(), policy, ..Request::default() };
+    let verdict = describe::judge(&judgment.run, &request);
     let (shown, printed) = shown.into_inner().unwrap_or_else(PoisonError::into_inner);
     let text = match args.format {
-        AnswerFormat::Human => render_rest(&judgment, shown, &request, backup.as_deref(), style),
-        AnswerFormat::Json => render_json(&judgment, backup.as_deref())?,
+        AnswerFormat::Human => render_rest(&judgment, &verdict, shown, &request, backup.as_deref(), style),
+        AnswerFormat::Json => render_json(&judgment, &verdict, backup.as_deref())?,
     };
-    let details = Details::send(|| Details::of_judgment(&judgment, &request));
+    let details = Details::send(|| Details::of_judgment(&judgment, &verdict));
 
-    let status = judgment.exit().and(saved).and(written);
+    let status = describe::conjuncts::status(&judgment, &verdict).and(saved).and(written);
     if let Some((stored, cache)) = stored.filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &[judgment.run], &Output { text: printed + &text, status }, details);
     }
@@ -130,13 +140,12 @@ pub(super) fn texts(given: &Conjuncts) -> Result<Vec<String>> {
 /// The conjuncts of a file. Each starts at the left margin, perhaps after `/\`; lines that are only a comment are
 /// skipped.
 fn read_conjuncts(file: &Path) -> Result<Vec<String>> {
-    let text = files::open(file, InputKind::Source)
-        .and_then(std::io::read_to_string)
+    let text = files::read(file, InputKind::Source)
+        .and_then(|bytes| lang::decode::source(&bytes))
         .with_context(|| format!("cannot read `{}`", file.display()))?;
-    let lines = text.trim_start_matches('\u{feff}').split(lang::source::LINE_ENDS);
 
     let mut conjuncts: Vec<String> = Vec::new();
-    for line in lines.filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with("\\*")) {
+    for line in text.lines().filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with("\\*")) {
         match conjuncts.last_mut().filter(|_| line.starts_with(char::is_whitespace)) {
             Some(last) => last.extend(["\n", line]),
             None => conjuncts.push(line.to_owned()),

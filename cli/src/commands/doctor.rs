@@ -4,17 +4,17 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use anyhow::Result;
-use engine::driver::{Until, exit};
+use budget::stop::Stop;
+use engine::driver::{Until, search_status};
 use engine::event::unwatched;
-use engine::exit::ExitStatus;
 use engine::identity;
 use engine::options::Options;
 use engine::select::Selection;
 use engine::session::Session;
-use engine::stop::Stop;
-use engine::texts::{SearchPath, Text};
+use project::texts::{SearchPath, Text};
 use solver::backend::Limits;
 use vcgen::vc::{LabeledHypothesis, Stage, Symbol, Term, Vc, VcSort};
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::prover::session;
@@ -88,7 +88,7 @@ fn test_proof(session: &Session) -> Result<(), String> {
         .analyse(text, &SearchPath::default(), Until::Obligations)
         .and_then(|front| session.prove(front, &Selection::default(), &Stop::default(), &unwatched));
     let run = run.map_err(|error| error.to_string())?;
-    let status = exit(&run);
+    let status = search_status(&run);
     if status == ExitStatus::Proved {
         return Ok(());
     }

@@ -5,14 +5,15 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Behavior, Evaluator, Limit, Named, Program, Stuck, Task, Value};
-use engine::exit::ExitStatus;
-use engine::files::{self, InputKind};
 use engine::load::{LoadedModule, import_core_modules, load_configured, use_built_in_operators};
-use engine::model_check::{Prepared, prepare_with};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolved::{Expr, ExprKind, Level, Module};
-use report::text::{Style, render_diagnostics};
+use project::files::{self, InputKind};
+use project::model_check::{Prepared, prepare_with};
+use report::diagnostics::render_diagnostics;
+use report::text::Style;
 use serde_json::json;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use super::model_check::constant_binding;

@@ -3,19 +3,20 @@
 use std::fmt::Write as _;
 
 use anyhow::{Result, bail};
-use engine::driver::{self, exit};
+use describe::{line_without_kernel, module_diagnostics};
+use engine::driver::{self, search_status};
 use engine::event::Event;
-use engine::exit::ExitStatus;
-use engine::files;
-use engine::files::generated::{GeneratedFile, GeneratedFolder, Owner};
 use engine::omissions::STALE_TRANSLATION;
 use engine::select::Selection;
 use extract::{Extraction, MAIN_FILE, Options, Runtime, THEOREM_PREFIX};
-use report::text::{Style, module_diagnostics, verdict_line};
+use project::files;
+use project::files::generated::{GeneratedFile, GeneratedFolder, Owner};
+use report::text::{Printed, Style};
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use super::prove::report_request;
-use crate::args::{Extract, ReportFormat};
+use crate::args::Extract;
 use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
@@ -60,18 +61,18 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
             cache.finish_run();
         }
         watcher.finish();
-        let (status, errors) = (exit(&run), extraction.unproved_locality(&run, args.assume_theorems));
+        let (status, errors) =
+            (search_status(&run), extraction.unproved_locality(&run, args.assume_theorems));
         if status != ExitStatus::Proved || !errors.is_empty() {
             if errors.is_empty() || style.detail > 1 {
                 let request = report_request(&wanted, &args.solving.options(), false);
-                text +=
-                    &report::render(ReportFormat::Human.into(), std::slice::from_ref(&run), &request, style)?;
+                text += &report::text::render(&describe::judge(&run, &request), &Printed::default(), style);
             }
             text += &module_diagnostics(&run.front, &errors, style);
             let status = if status == ExitStatus::Proved { ExitStatus::Undecided } else { status };
             return Ok(Output { text: text + "NOT EXTRACTED: some theorem is not proved\n", status });
         }
-        let _ = writeln!(text, "{}", verdict_line(&run, status));
+        let _ = writeln!(text, "{}", line_without_kernel(&run));
     }
     // The program is the user's from the start, and a second one would make `cargo run` ambiguous.
     let has_program = args.out.join(MAIN_FILE).exists() || args.out.join("src/bin").exists();

@@ -4,12 +4,14 @@
 use std::io::{self, Write as _};
 
 use anyhow::Result;
-use engine::driver::{Run, exit};
-use engine::exit::ExitStatus;
-use report::graph::{Drawing, Graphs, Matrices, arcs, dot, grid, json, layered, svg};
-use report::picture::graphs::{self, conjunct_graphs};
-use report::picture::matrix::{Matrix, matrices};
-use report::text::{Style, module_diagnostics};
+use describe::graph::{Drawing, Graphs, Matrices, arcs, dot, grid, json, layered, svg};
+use describe::module_diagnostics;
+use describe::picture::graphs::{self, conjunct_graphs};
+use describe::picture::matrix::{Matrix, matrices};
+use engine::driver::{Run, search_status};
+use report::text::Style;
+use verdict::exit::ExitStatus;
+use verdict::gate::Demand;
 
 use super::Output;
 use super::prove::prove_cached;
@@ -19,7 +21,7 @@ use crate::supervisor::Supervisor;
 /// Proves each file, and draws all of them.
 pub fn run(args: &Graph, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
-    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, supervisor)?;
+    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, Demand::Waived, supervisor)?;
     for run in &runs {
         io::stderr().write_all(module_diagnostics(&run.front, &run.front.diagnostics, style).as_bytes())?;
     }
@@ -42,7 +44,7 @@ pub fn run(args: &Graph, style: Style, supervisor: &Supervisor) -> Result<Output
              also needs an invariant with several conjuncts)"
         )?;
     }
-    let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
+    let status = runs.iter().map(search_status).fold(ExitStatus::Proved, ExitStatus::and);
     Ok(Output { text, status })
 }
 

@@ -3,17 +3,20 @@
 //!
 //! Invariant: a module is overwritten only after its new text is proved and a backup is made.
 
+use std::slice::from_ref;
 use std::time::Duration;
 
 use annotate::InferenceOutcome;
 use anyhow::Result;
-use engine::driver::{self, Run, Until, exit};
+use describe::infer::{InferenceReport, render_json, render_short, render_text, status};
+use describe::{Request, module_diagnostics};
+use engine::driver::{self, Run, Until};
 use engine::event::Event;
-use engine::exit::ExitStatus;
 use engine::options::{Options, ProofRequest};
 use engine::session::Session;
-use report::infer::{InferenceReport, render_json, render_short, render_text, status};
-use report::text::{Style, module_diagnostics};
+use report::text::Style;
+use verdict::Policy;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::{Format, Infer};
@@ -58,7 +61,6 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         n_names: args.names.into(),
         n_literals: args.literals.into(),
         seed: args.seed,
-        ..infer::Options::default()
     };
     let solving = session.solving(&supervisor.stop, &on_event);
     let checked = driver::check_model(front, &solving);
@@ -69,7 +71,13 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         return report_model(args, &checked, style);
     }
     let front = checked.front;
-    let answer = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
+    let mut answer = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
+    let policy = Policy { kernel: args.waiver.demand(), ..Policy::default() };
+    if let Some(run) = answer.proof_run_mut() {
+        engine::confirm::confirm(run, policy.kernel, &solving)?;
+    }
+    let verdict =
+        answer.proof_run().map(|run| describe::judge(run, &Request { policy, ..Request::default() }));
     watcher.finish();
     session.cache().inspect(|cache| cache.finish_run());
 
@@ -82,22 +90,30 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     let edited = change.filter(|_| args.write).map(|change| change.apply(original));
     let (backup, saved) = emit::save_module(&front, edited.as_deref());
     let file = front.file.display().to_string();
-    let inference = InferenceReport { file: &file, answer: &answer, written: backup.as_deref() };
+    let inference = InferenceReport {
+        file: &file,
+        answer: &answer,
+        verdict: verdict.as_ref(),
+        written: backup.as_deref(),
+    };
     let text = match args.format {
         Format::Human => front.unnamed.describe(&render_text(inference, style)),
         Format::Short => front.unnamed.describe(&render_short(inference)),
-        Format::Json => render_json(inference)?,
+        Format::Json => render_json(inference, &front)?,
     };
-    Ok(Output { text, status: status(&answer).and(saved) })
+    Ok(Output { text, status: status(inference).and(saved) })
 }
 
 /// Reports a module whose model check failed, or that has no sorts, as `prove` does.
 fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
-    let render = |form| report::render(form, std::slice::from_ref(run), &report::Request::default(), style);
+    let verdict = describe::judge(run, &Request::default());
+    let render = |form| describe::render(form, from_ref(run), from_ref(&verdict), &Request::default(), style);
     let text = match args.format {
-        Format::Human => render(report::OutputFormat::Human)?,
-        Format::Short => render(report::OutputFormat::Short)?,
-        Format::Json => report::infer::render_model_check_json(&run.front.file.display().to_string(), run)?,
+        Format::Human => render(describe::OutputFormat::Human)?,
+        Format::Short => render(describe::OutputFormat::Short)?,
+        Format::Json => {
+            describe::infer::render_model_check_json(&run.front.file.display().to_string(), run, &verdict)?
+        }
     };
-    Ok(Output { text, status: exit(run) })
+    Ok(Output { text, status: verdict.status() })
 }

@@ -1,10 +1,10 @@
 //! `paxprove lsp`: runs the language server on standard input and output.
 
 use anyhow::{Context, Result};
-use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::session::Session;
 use server::{Connection, Ending};
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::Lsp;

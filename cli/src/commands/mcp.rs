@@ -15,8 +15,8 @@ use std::io::{self, Write as _};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use engine::exit::ExitStatus;
 use serde_json::{Value, json};
+use verdict::exit::ExitStatus;
 
 use self::call::Call;
 pub(crate) use self::details::Details;

@@ -4,18 +4,19 @@
 use std::io::{self, Write as _};
 
 use anyhow::Result;
+use describe::Request;
 use engine::cache::Cache;
 use engine::driver::Run;
 use engine::omissions::MISSING_SHARDS;
 use engine::saved::{MergedRuns, SavedRun, merge_runs};
 use engine::shard::Shards;
-use engine::wording::counted;
 use engine::written::StepOptions;
 use lang::diag::Diagnostic;
 use report::text::Style;
+use verdict::wording::counted;
 
 use super::Output;
-use super::prove::{ProveSettings, prove_files, report_request, report_runs};
+use super::prove::{ProveSettings, policy, prove_files, report_request, report_runs};
 use super::sanitize::sanitize_for_terminal;
 use crate::args::Merge;
 use crate::prover::session;
@@ -46,7 +47,7 @@ pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output
         shards: shards.clone(),
         proofs: &proofs,
         steps: step_options,
-        rejects_deadlock: !options.allows_deadlock,
+        kernel: Some(args.waiver.demand()),
         ..ProveSettings::default()
     };
     let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
@@ -57,7 +58,8 @@ pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output
     }
     let cache_summary = session.cache().map_or_default(|cache| cache.render_summary(style.detail > 1));
     io::stderr().write_all(cache_summary.as_bytes())?;
-    let request = report_request(&wanted, &options, style.detail > 1);
+    let policy = policy(args.waiver.demand(), &options, step_options.is_required);
+    let request = Request { policy, ..report_request(&wanted, &options, style.detail > 1) };
     report_runs(&runs, &request, &args.output, style)
 }
 

@@ -23,25 +23,25 @@ mod typed;
 mod unrolled;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::sync::{Mutex, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{fs, thread};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result};
+use budget::stop::Reason;
 use checker::{
     Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Stepping, Traversal, Walks,
 };
 use engine::configuration::module_path;
-use engine::exit::ExitStatus;
 use engine::load::{LoadedModule, load_configured, sibling_module_names};
 use engine::omissions;
-use engine::stop::Reason;
 use engine::written::one_file::inner_theorem_errors;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::{SourceMap, Span};
 use refute::UnrollResult;
-use report::text::{Style, render_diagnostics};
+use report::diagnostics::render_diagnostics;
+use report::text::Style;
+use verdict::exit::ExitStatus;
 
 pub(super) use self::configured::constant_binding;
 use super::Output;
@@ -83,6 +83,8 @@ struct ModelCheckResult {
     not_evaluated: Vec<String>,
     /// The properties whose liveness part is left out of the compiled model.
     skipped_liveness: Vec<String>,
+    /// Whether the module has theorems, which a search of its configuration ignores as TLC does.
+    has_other_theorems: bool,
     /// The assumptions that could not be evaluated.
     unevaluated_assumptions: Vec<String>,
     /// Whether a violation counts only if it is fully confirmed, since infinite sets were replaced by finite
@@ -178,21 +180,6 @@ fn search(
     if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
         return Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }));
     }
-    let configured_options = [
-        ("--cell", args.cell.is_some()),
-        ("--checkpoint", args.checkpoint.is_some()),
-        ("--continue", args.continues),
-        ("--dot", args.dot.is_some()),
-        ("--dump", args.dump.is_some()),
-        ("--resume", args.resume),
-        ("--depth-first", args.depth_first),
-        ("--sample-steps", args.sample_steps),
-        ("--walk-files", args.walk_files.is_some()),
-    ];
-    for (option, is_given) in configured_options {
-        ensure!(loaded.configuration.is_some() || !is_given, "`{option}` needs a TLC configuration");
-    }
-
     supervisor.handle_interrupts()?;
     if args.checkpoint.is_some() || args.resume {
         supervisor.wait_for_saving();
@@ -337,6 +324,7 @@ impl ModelCheckResult {
             hints: Vec::new(),
             not_evaluated: Vec::new(),
             skipped_liveness: Vec::new(),
+            has_other_theorems: false,
             unevaluated_assumptions: Vec::new(),
             needs_confirmation: false,
             unrolled: None,

@@ -6,19 +6,20 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, Error, Result};
-use engine::driver::exit;
+use budget::stop::Reason;
+use describe::line_without_kernel;
+use describe::mutate::{self, MutationResults};
+use engine::driver::search_status;
 use engine::event::unwatched;
-use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::select::Selection;
-use engine::stop::Reason;
-use report::mutate::{self, MutationResults};
-use report::text::{self, Style};
+use report::text::Style;
 use studies::mutate::Mutant;
 use studies::mutate::record::{MutationLog, RecordedOutcomes, key};
 use studies::mutate::run::{
     Fate, MutantResult, MutationOptions, MutationTarget, prepare_target, run_mutants,
 };
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::{Format, Mutate};
@@ -31,7 +32,7 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
     let session = session(supervisor, options(args), None)?;
     session.warm_up();
-    let solving = session.solving(&supervisor.stop, &unwatched).sorted_only();
+    let solving = session.solving(&supervisor.stop, &unwatched);
     let judging = MutationOptions { solving, is_exhaustive: args.exhaustive };
     let mut notes = String::new();
     let (known, log) = open_logs(args, &mut notes)?;
@@ -52,7 +53,7 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
             subject.mutants.iter().filter(selected).take(args.limit.unwrap_or(usize::MAX)).collect();
         if !subject.is_proved() {
             text.push_str(&render_unproved(subject, args, style));
-            status = status.and(exit(&subject.run)).and(ExitStatus::Undecided);
+            status = status.and(search_status(&subject.run)).and(ExitStatus::Undecided);
             if !args.list {
                 continue;
             }
@@ -113,9 +114,9 @@ fn render_unproved(subject: &MutationTarget, args: &Mutate, style: Style) -> Str
     let run = &subject.run;
     let mut out = String::new();
     if style.detail > 0 {
-        out.push_str(&text::module_diagnostics(&run.front, &run.front.diagnostics, style));
+        out.push_str(&describe::module_diagnostics(&run.front, &run.front.diagnostics, style));
     }
-    let conclusion = text::verdict_line(run, exit(run));
+    let conclusion = line_without_kernel(run);
     let _ = writeln!(out, "{}: {conclusion}", run.front.file.display());
     if run.proof.is_some() {
         let _ = writeln!(

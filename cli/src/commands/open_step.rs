@@ -3,15 +3,16 @@
 use std::path::Path;
 
 use anyhow::Result;
+use describe::module_diagnostics;
 use engine::cache::Cache;
 use engine::configuration::module_path;
 use engine::conjuncts::judge;
 use engine::conjuncts::skeleton::OpenStep;
 use engine::event::unwatched;
-use engine::exit::ExitStatus;
 use engine::load::load_configured;
 use engine::options::{Options, ProofRequest};
-use report::text::{Style, module_diagnostics};
+use report::text::Style;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use super::mcp::Details;
@@ -67,7 +68,7 @@ pub(super) fn explain(
         return Ok(Output { text, status: ExitStatus::NothingSelected });
     };
     let text = match args.format {
-        ExplanationFormat::Human => report::conjuncts::open_steps::explain(step),
+        ExplanationFormat::Human => describe::conjuncts::open_steps::explain(step),
         ExplanationFormat::Json => serde_json::to_string_pretty(step)? + "\n",
     };
     Ok(Output { text, status: ExitStatus::Undecided })

@@ -3,7 +3,7 @@
 use anyhow::Result;
 use clap::CommandFactory as _;
 use clap_complete::Shell;
-use engine::exit::ExitStatus;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::{Cli, ignored};

@@ -1,7 +1,7 @@
 //! `paxprove prove`: proves the theorems of modules.
 
+mod certificate;
 mod folder;
-pub(super) mod kernel;
 mod known_runs;
 mod stream;
 
@@ -9,37 +9,39 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use describe::findings::obligation_counterexample;
+use describe::{Request, judge_all};
 use engine::attempt::{self, Solving};
 use engine::cache::Cache;
 use engine::configuration::ApalacheOptions;
-use engine::driver::{self, Run, Until, exit};
+use engine::confirm::confirm;
+use engine::driver::{self, Run, Until, search_status};
 use engine::event::{EarlyCounterexample, Event};
-use engine::exit::ExitStatus;
-use engine::files;
 use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
-use engine::resources::peak_memory;
 use engine::saved::{RunParameters, SavedProof, SavedRun};
 use engine::select::Selection;
 use engine::session::Session;
 use engine::shard::{Shard, Shards};
 use engine::written::{FAILURE_CODES, StepOptions};
-use report::findings::obligation_counterexample;
+use project::files;
+use report::json;
 use report::text::Style;
-use report::{Request, json};
+use verdict::exit::ExitStatus;
+use verdict::gate::Demand;
+use verdict::{Policy, Verdict};
 
-use self::kernel::{KernelRun, write_certificate};
+use self::certificate::write_certificate;
 use self::known_runs::KnownRuns;
 use self::stream::ReportStream;
 use super::Output;
 use super::mcp::Details;
 use super::stored_report::StoredReport;
 use crate::args::{CacheOptions, OutputOptions, Prove, ReportFormat};
-use crate::bundle;
-use crate::emit;
 use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
+use crate::{bundle, emit};
 
 /// Proves each file and reports on all of them.
 pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
@@ -62,51 +64,25 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     let session = session(supervisor, args.solving.options(), cache)?;
     let wanted = args.input.wanted(&args.solving.only);
     let apalache = args.apalache.options();
-    let request = Request {
-        apalache: apalache.clone(),
-        ..report_request(&wanted, &args.solving.options(), style.detail > 1)
-    };
+    let request = request(args, &wanted, style);
     let is_streamed = args.output.reporting.format == ReportFormat::Human && style.detail > 0;
     let stream = ReportStream::new(&request, style);
     let settings = ProveSettings {
-        steps: args.step_options(),
         shards: args.shard.and_then(Shards::one),
-        is_rechecked: args.recheck,
-        is_unconfigured: false,
-        rejects_deadlock: !args.solving.options().allows_deadlock,
         apalache,
-        proofs: &[],
         stream: is_streamed.then_some(&stream),
-        known: KnownRuns::default(),
+        ..ProveSettings::of(args)
     };
     let known = settings.known.clone();
     let last_request = request.clone();
     let output = args.output.clone();
     let last_report = move |reason| report_runs(&known.take_stopped(reason), &last_request, &output, style);
-    let mut runs =
+    let runs =
         supervisor.with_last_report(last_report, || prove_files(&session, &wanted, &settings, supervisor))?;
-    for run in &mut runs {
-        report::caveats::deny_warnings(run, &args.deny);
-    }
-
-    let options = args.solving.options();
-    let kernel = KernelRun::wanted(args, &session, &options, &supervisor.stop);
-    let mut certificates = Vec::new();
-    for run in &mut runs {
-        if is_streamed {
-            stream.print_results(run);
-        }
-        if let Some(kernel) = &kernel {
-            certificates.extend(Some(kernel.confirm(run)?).filter(|it| !it.is_empty()));
-        }
-        if is_streamed {
-            stream.conclude(run);
-        }
-    }
 
     let mut status = ExitStatus::Proved;
     if let Some(path) = &args.kernel.certificate {
-        status = emit::report_error(write_certificate(path, &certificates));
+        status = emit::report_error(write_certificate(path, &runs));
     }
     let trusted_cache = session.cache().filter(|cache| !cache.is_shared_distrusted());
     if let (Some(path), Some(cache)) = (&args.save, trusted_cache) {
@@ -125,25 +101,54 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
-    let mut output = report_runs(&runs, &request, &args.output, style)?;
-    let (printed_text, rest) = stream.finish();
+    let verdicts = judge_all(&runs, &request);
+    let mut output = report_verdicts(&runs, &verdicts, &request, &args.output, style)?;
+    let (printed_text, rest) = stream.finish(&verdicts);
     if is_streamed {
         output.text = rest;
     }
 
-    let details = Details::send(|| Details::of_runs(&runs, &request));
+    let details = Details::send(|| Details::of_verdicts(&verdicts));
     if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output }, details);
     }
     Ok(Output { status: output.status.and(status), ..output })
 }
 
+/// What the options of `prove` ask of a report.
+fn request(args: &Prove, wanted: &ProofRequest, style: Style) -> Request {
+    let options = args.solving.options();
+    let policy = policy(args.kernel.demand(), &options, args.require_steps);
+    Request {
+        apalache: args.apalache.options(),
+        policy: Policy { denied: [&args.deny[..], &policy.denied].concat(), ..policy },
+        ..report_request(wanted, &options, style.detail > 1)
+    }
+}
+
+/// The policy of a command whose exit code says whether a module is proved.
+pub fn policy(kernel: Demand, options: &Options, requires_steps: bool) -> Policy {
+    let denied = FAILURE_CODES.iter().filter(|_| requires_steps).map(|code| (*code).to_owned()).collect();
+    Policy { kernel, denied, rejects_deadlock: !options.allows_deadlock, is_check: false }
+}
+
+/// Judges some runs, and [reports the verdicts](report_verdicts).
+pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, style: Style) -> Result<Output> {
+    report_verdicts(runs, &judge_all(runs, request), request, options, style)
+}
+
 /// Renders the report for standard output, and writes the `--emit` reports, counterexamples and bug bundles
 /// to files. A write error changes the exit code but does not suppress the verdict.
-pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, style: Style) -> Result<Output> {
-    let mut status = report::combined_exit_status(runs, request);
-    for run in runs.iter().filter(|run| exit(run) == ExitStatus::Internal) {
-        status = status.and(emit::report_error(write_bundle(&options.bug_dir, run, request)));
+fn report_verdicts(
+    runs: &[Run],
+    verdicts: &[Verdict],
+    request: &Request,
+    options: &OutputOptions,
+    style: Style,
+) -> Result<Output> {
+    let mut status = verdict::combined_status(verdicts);
+    for (run, verdict) in runs.iter().zip(verdicts).filter(|(_, it)| it.status() == ExitStatus::Internal) {
+        status = status.and(emit::report_error(write_bundle(&options.bug_dir, run, verdict, request)));
     }
     for (folder, run) in
         options.counterexamples.iter().flat_map(|folder| runs.iter().map(move |run| (folder, run)))
@@ -152,14 +157,15 @@ pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, sty
     }
     let reporting = &options.reporting;
     let plain = Style { is_colored: false, ..style };
-    let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, request, plain));
-    let text = report::render(reporting.format.into(), runs, request, style)?;
+    let emitted =
+        emit::emit_all(reporting, |format| describe::render(format.into(), runs, verdicts, request, plain));
+    let text = describe::render(reporting.format.into(), runs, verdicts, request, style)?;
     Ok(Output { text, status: status.and(emitted) })
 }
 
 /// Writes a bug bundle for a run with an internal error, and prints its location.
-fn write_bundle(bug_dir: &Path, run: &Run, request: &Request) -> Result<()> {
-    let whole = json::render(std::slice::from_ref(run), request, peak_memory())?;
+fn write_bundle(bug_dir: &Path, run: &Run, verdict: &Verdict, request: &Request) -> Result<()> {
+    let whole = json::render(std::slice::from_ref(verdict), &request.header())?;
     let folder = bundle::write_bundle(bug_dir, run, request.options.rlimit, &whole)?;
     writeln!(io::stderr(), "internal error: the files for a bug report are in `{}`", folder.display())?;
     Ok(())
@@ -187,7 +193,7 @@ fn write_trace(folder: &Path, name: &str, itf: &serde_json::Value) -> Result<()>
     files::write(&path, text)
 }
 
-/// Collects the options that reports include.
+/// Collects the options that reports include, for a command that does not ask the kernel.
 pub fn report_request(wanted: &ProofRequest, options: &Options, is_whole: bool) -> Request {
     let ProofRequest { files: _, include, invariants, config, only } = wanted.clone();
     Request {
@@ -197,6 +203,7 @@ pub fn report_request(wanted: &ProofRequest, options: &Options, is_whole: bool) 
         only,
         options: options.clone(),
         show_all: is_whole,
+        policy: Policy::without_kernel(),
         ..Request::default()
     }
 }
@@ -212,8 +219,8 @@ pub struct ProveSettings<'a> {
     pub steps: StepOptions,
     /// Whether the configuration beside a module is left out.
     pub is_unconfigured: bool,
-    /// Whether a deadlock of the configured model is an error.
-    pub rejects_deadlock: bool,
+    /// What the kernel must check; if `None`, it is not asked.
+    pub kernel: Option<Demand>,
     /// The behaviors that the command line names.
     pub apalache: ApalacheOptions,
     /// The proofs to start from.
@@ -222,6 +229,18 @@ pub struct ProveSettings<'a> {
     pub stream: Option<&'a ReportStream<'a>>,
     /// Receives each run when it is finished.
     pub known: KnownRuns,
+}
+
+impl ProveSettings<'_> {
+    /// The settings that `prove` has for a file and for a folder alike.
+    fn of(args: &Prove) -> Self {
+        Self {
+            steps: args.step_options(),
+            is_rechecked: args.recheck,
+            kernel: Some(args.kernel.demand()),
+            ..Self::default()
+        }
+    }
 }
 
 /// Proves the selected obligations of each file, without a cache.
@@ -234,10 +253,16 @@ pub fn prove_cached(
     wanted: &ProofRequest,
     options: &Options,
     caching: &CacheOptions,
+    kernel: Demand,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
     let session = session(supervisor, options.clone(), caching.open()?)?;
-    let runs = prove_files(&session, wanted, &ProveSettings::default(), supervisor)?;
+    let runs = prove_files(
+        &session,
+        wanted,
+        &ProveSettings { kernel: Some(kernel), ..ProveSettings::default() },
+        supervisor,
+    )?;
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(false).as_bytes())?;
     }
@@ -295,19 +320,16 @@ pub fn prove_files(
             let on_proof = |theorem: &str| watcher.show_proof(&unnamed.describe(theorem));
             let shown = Solving { on_proof: &on_proof, ..solving };
             let mut run = driver::prove_with_premises(front, &selection, &shown)?;
-            if settings.rejects_deadlock {
-                run.reject_deadlock();
-            }
             if *is_rechecked {
                 recheck(&mut run, &solving)?;
             }
-            if steps.is_required {
-                report::caveats::deny_warnings(&mut run, &FAILURE_CODES.map(str::to_owned));
+            if let Some(demand) = settings.kernel {
+                confirm(&mut run, demand, &solving)?;
             }
             known.finish(run);
         }
         // `--only` may match in just one of the file's modules; omit the others.
-        known.prefer(n_earlier, |run| exit(run) != ExitStatus::NothingSelected);
+        known.prefer(n_earlier, |run| search_status(run) != ExitStatus::NothingSelected);
         if let Some(cache) = session.cache() {
             cache.mark_seen(file);
         }

@@ -1,9 +1,9 @@
 //! `paxprove schema`: prints the JSON schema of a report, derived from the serialized types.
 
 use anyhow::Result;
-use engine::exit::ExitStatus;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
+use verdict::exit::ExitStatus;
 
 use super::{Output, certify, check, conform, model_check, stability};
 use crate::args::{Schema as Args, SchemaOf};
@@ -20,15 +20,17 @@ fn schema(of: SchemaOf) -> Schema {
         SchemaOf::Json => titled::<report::json::Report<'_>>("paxprove prove --format json"),
         SchemaOf::Jsonl => titled::<report::jsonl::Line<'_>>("a line of paxprove prove --format jsonl"),
         SchemaOf::CheckJson => titled::<check::Report<'_>>("paxprove check --format json"),
-        SchemaOf::Vacuity => titled::<report::vacuity::Report<'_>>("paxprove vacuity --format json"),
-        SchemaOf::Simulate => titled::<model_check::json::Report<'_>>("paxprove simulate --format json"),
-        SchemaOf::Infer => titled::<report::infer::Report<'_>>("paxprove infer --format json"),
-        SchemaOf::Try => titled::<report::conjuncts::Report<'_>>("paxprove try --format json"),
-        SchemaOf::Mutate => titled::<report::mutate::Report<'_>>("paxprove mutate --format json"),
+        SchemaOf::Vacuity => titled::<describe::vacuity::Report<'_>>("paxprove vacuity --format json"),
+        SchemaOf::ModelCheck => titled::<model_check::json::Report<'_>>("paxprove model-check --format json"),
+        SchemaOf::Infer => titled::<describe::infer::Report<'_>>("paxprove infer --format json"),
+        SchemaOf::Try => titled::<describe::conjuncts::Report<'_>>("paxprove try --format json"),
+        SchemaOf::Mutate => titled::<describe::mutate::Report<'_>>("paxprove mutate --format json"),
         SchemaOf::MutateOut => titled::<studies::mutate::record::Line>("a line of paxprove mutate --out"),
         SchemaOf::Stability => titled::<stability::Report<'_>>("paxprove stability --format json"),
-        SchemaOf::Certify => titled::<certify::Report<'_>>("paxprove certify --format json"),
-        SchemaOf::Conform => titled::<conform::json::Report<'_>>("paxprove conform --format json"),
+        SchemaOf::CrossCheck => titled::<certify::Report<'_>>("paxprove cross-check --format json"),
+        SchemaOf::ValidateTrace => {
+            titled::<conform::json::Report<'_>>("paxprove validate-trace --format json")
+        }
         SchemaOf::Progress => titled::<Event<'_>>("a line of paxprove --progress json"),
         SchemaOf::CheckJsonl => titled::<check::Line<'_>>("a line of paxprove check --format jsonl"),
     }

@@ -3,14 +3,15 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
+use describe::module_diagnostics;
 use engine::attempt::verification_condition;
 use engine::driver::{self, Front, Until};
-use engine::exit::ExitStatus;
 use engine::select::Selection;
-use engine::verdict::is_selected_with_owner;
-use report::text::{Style, module_diagnostics};
+use engine::statuses::is_selected_with_owner;
+use report::text::Style;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::{Show, Stage};

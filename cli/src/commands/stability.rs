@@ -3,16 +3,16 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context, Result};
-use engine::driver::{self, exit};
-use engine::driver::{Run, Until};
+use describe::{line_without_kernel, module_diagnostics};
+use engine::driver::{self, Run, Until, search_status};
 use engine::event::Event;
-use engine::exit::ExitStatus;
 use engine::select::Selection;
-use engine::wording::counted;
-use report::text::{Style, module_diagnostics, verdict_line};
+use report::text::Style;
 use schemars::JsonSchema;
 use serde::Serialize;
 use studies::stability::{Stability, stability};
+use verdict::exit::ExitStatus;
+use verdict::wording::counted;
 
 use super::Output;
 use crate::args::{Stability as Args, TableFormat};
@@ -31,12 +31,12 @@ pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output>
     session.warm_up();
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = session.solving(&supervisor.stop, &on_event).sorted_only();
+    let solving = session.solving(&supervisor.stop, &on_event);
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
         for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
-            let run = driver::prove(front, &selection, &solving)?;
+            let run = driver::prove_for_study(front, &selection, &solving)?;
             let trials = stability(&run, args.seeds, &solving);
             modules.push(ModuleTrials { status: status(&run, trials.as_deref()), run, trials });
         }
@@ -62,17 +62,12 @@ struct ModuleTrials {
 /// The status is success only if the module is proved and every trial proved its verification condition.
 fn status(run: &Run, trials: Option<&[Stability]>) -> ExitStatus {
     let always = trials.is_some_and(|trials| trials.iter().all(|trial| trial.n_proved == trial.n_trials));
-    exit(run).and(if always { ExitStatus::Proved } else { ExitStatus::Undecided })
+    search_status(run).and(if always { ExitStatus::Proved } else { ExitStatus::Undecided })
 }
 
 fn render_text(module: &ModuleTrials, style: Style) -> String {
     let mut out = module_diagnostics(&module.run.front, &module.run.front.diagnostics, style);
-    let _ = writeln!(
-        out,
-        "{}: {}",
-        module.run.front.file.display(),
-        verdict_line(&module.run, exit(&module.run))
-    );
+    let _ = writeln!(out, "{}: {}", module.run.front.file.display(), line_without_kernel(&module.run));
     let Some(trials) = &module.trials else {
         out.push_str("STOPPED: the trials were not finished\n");
         return out;

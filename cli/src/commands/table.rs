@@ -4,17 +4,17 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::Result;
+use describe::{line_without_kernel, module_diagnostics};
 use engine::attempt::{Attempt, Finding};
-use engine::driver::{Proof, Run};
-use engine::driver::{exit, needed};
-use engine::exit::ExitStatus;
+use engine::driver::{Proof, Run, needed, search_status};
 use lang::ast::{Module, UnitKind};
 use lang::ids::{Id, IdVec};
-use report::text::{Style, module_diagnostics, verdict_line};
+use report::text::{Printed, Style};
 use studies::size::size;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Node, NodeId, ObligationIdx, Source};
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use super::prove::{prove_uncached, report_request};
@@ -57,7 +57,7 @@ const PUBLISHED: [(&str, &str, &[u32]); 9] = [
 pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let (wanted, options) = (args.input.wanted(&args.solving.only), args.solving.options());
     let runs = prove_uncached(&wanted, &options, supervisor)?;
-    let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
+    let status = runs.iter().map(search_status).fold(ExitStatus::Proved, ExitStatus::and);
     let mut text = String::new();
     let mut columns: Vec<(String, Vec<String>)> = Vec::new();
     for run in &runs {
@@ -67,7 +67,8 @@ pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output
         };
         super::warn_of_ignored_code(&run.front.diagnostics)?;
         if style.detail > 1 {
-            text += &report::text::render_results(run, &report_request(&wanted, &options, true), style);
+            let verdict = describe::judge(run, &report_request(&wanted, &options, true));
+            text += &report::text::render_results(&verdict, &Printed::default(), style);
         }
 
         let name = stem(&run.front.file);
@@ -80,7 +81,7 @@ pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output
         text.push_str(&render(&columns));
     }
     for run in &runs {
-        let _ = writeln!(text, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
+        let _ = writeln!(text, "{}: {}", run.front.file.display(), line_without_kernel(run));
     }
     Ok(Output { text, status })
 }

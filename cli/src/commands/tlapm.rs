@@ -14,13 +14,13 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use anyhow::Result;
 use engine::driver::{self, Until};
 use engine::event::unwatched;
-use engine::exit::ExitStatus;
 use engine::load;
-use engine::resources::StageTimes;
-use engine::texts::{SearchPath, SourceProvider, Text};
 use engine::written::StepOptions;
 use engine::written::one_file::FileProofs;
 use lang::diag::Severity;
+use project::texts::{SearchPath, SourceProvider, Text};
+use verdict::exit::ExitStatus;
+use verdict::times::StageTimes;
 
 use self::arguments::Arguments;
 use self::messages::Messages;

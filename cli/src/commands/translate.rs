@@ -5,12 +5,13 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use engine::configuration::module_path;
-use engine::exit::ExitStatus;
-use engine::files::SourceEdit;
 use lang::diag::{Code, Diagnostic};
 use lang::pluscal::{self, Options};
 use lang::source::{FileId, SourceMap};
-use report::text::{Style, render_diagnostics};
+use project::files::SourceEdit;
+use report::diagnostics::render_diagnostics;
+use report::text::Style;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::Translate;

@@ -2,13 +2,13 @@
 //! contradictory assumptions or actions that are never enabled.
 
 use anyhow::{Context, Result};
+use describe::vacuity::{VacuityRun, json, render_short, render_text};
 use engine::driver::{self, Until};
 use engine::event::Event;
-use engine::exit::ExitStatus;
 use engine::select::Selection;
 use report::text::Style;
-use report::vacuity::{VacuityRun, json, render_short, render_text};
 use studies::vacuity;
+use verdict::exit::ExitStatus;
 
 use super::Output;
 use crate::args::{Format, Vacuity};
@@ -23,12 +23,12 @@ pub fn run(args: &Vacuity, style: Style, supervisor: &Supervisor) -> Result<Outp
     session.warm_up();
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = session.solving(&supervisor.stop, &on_event).sorted_only();
+    let solving = session.solving(&supervisor.stop, &on_event);
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
         for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
-            let run = driver::prove(front, &selection, &solving)?;
+            let run = driver::prove_for_study(front, &selection, &solving)?;
             let rows = vacuity::check_vacuity(&run, &selection, &solving);
             modules.push(VacuityRun { run, rows });
         }

@@ -3,7 +3,7 @@
 
 use std::io;
 
-use engine::exit::ExitStatus;
+use verdict::exit::ExitStatus;
 
 /// Serves until standard input ends.
 pub fn run() -> ExitStatus {

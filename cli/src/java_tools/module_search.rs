@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use engine::texts::{SearchPath, SourceProvider, Text};
+use project::texts::{SearchPath, SourceProvider, Text};
 
 use super::jvm_options::JvmOptions;
 

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use engine::configuration::module_path;
-use engine::files::{self, SourceEdit};
 use lang::config;
 use lang::pluscal::{self, Fairness, Options};
 use lang::source::SourceMap;
+use project::files::{self, SourceEdit};
 
 use super::jvm_options::JvmOptions;
 use super::sany::{is_error, one_line};

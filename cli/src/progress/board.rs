@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::{Duration, Instant};
 
-use engine::wording::counted;
+use verdict::wording::counted;
 
 /// The maximum number of waiting conditions that a status report lists.
 const MAX_LISTED: usize = 10;

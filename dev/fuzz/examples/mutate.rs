@@ -3,6 +3,8 @@
 //! `mutate RUNS [SEED]` reads this crate's `corpus/`. Inputs that parse join the pool, so that mutations
 //! accumulate. Inputs that fail a check are written to `artifacts/`, and the shortest is printed.
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -32,18 +34,11 @@ const TOKENS: &[&str] = &[
     "x' ", "x[", ".f", "![x] =", "TRUE",
 ];
 
-struct Random(u64);
+struct Random(SplitMix64);
 
 impl Random {
-    fn next(&mut self) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        self.0
-    }
-
     fn below(&mut self, n: usize) -> usize {
-        usize::try_from(self.next() >> 11).map_or(0, |random| random % n.max(1))
+        self.0.random_range(0..n.max(1))
     }
 
     fn of<'a>(&mut self, texts: &[&'a str]) -> &'a str {
@@ -62,7 +57,7 @@ fn main() -> ExitCode {
         eprintln!("the corpus is empty");
         return ExitCode::FAILURE;
     }
-    let mut random = Random(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1);
+    let mut random = Random(SplitMix64::seed_from_u64(seed));
     std::panic::set_hook(Box::new(|_| {}));
     let mut failures: Vec<Failure> = Vec::new();
     let (mut n_parsed, mut n_failed) = (0_u64, 0_u64);

@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn the_program_and_its_libraries_are_found_in_the_messages_of_cargo() {
         let libraries = r#"{"reason": "build-script-executed", "linked_paths": ["native=/a b/z3"]}
-                           {"target": {"name": "embedding"}, "executable": "/a b/embedding"}"#;
+                           {"target": {"name": "other"}, "executable": "/a b/other"}"#;
         let program = r#"{"target": {"name": "paxprove"}, "executable": "/a b/paxprove"}"#;
         let expected = Build { program: "/a b/paxprove".into(), library_folders: vec!["/a b/z3".into()] };
 

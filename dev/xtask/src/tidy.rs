@@ -9,7 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 22] = [
+const GENERIC_CRATES: &[&str] = &[
+    "verdict",
+    "tools/describe",
     "project",
     "search/sampling",
     "search/untyped",
@@ -18,7 +20,7 @@ const GENERIC_CRATES: [&str; 22] = [
     "tools/annotate",
     "lang",
     "kernel",
-    "tools/confirm",
+    "search/confirm",
     "checker",
     "vcgen",
     "solver",
@@ -39,7 +41,9 @@ const SPEC_NAMES: [&str; 10] = [
     "Acceptor",
 ];
 /// The directories whose code creates diagnostics.
-const DIAGNOSTIC_DIRS: [&str; 8] = [
+const DIAGNOSTIC_DIRS: &[&str] = &[
+    "verdict/src/",
+    "tools/describe/src/",
     "tools/extract/src/",
     "lang/src/",
     "checker/src/",
@@ -50,7 +54,7 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on besides `platform`.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
+const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("platform", &[]),
     ("budget", &[]),
     ("lang", &[]),
@@ -61,7 +65,9 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
     ("search/untyped", &["budget", "lang", "checker", "kernel", "solver"]),
     ("search/sampling", &["budget", "lang", "checker"]),
     ("search/steps", &["budget", "lang", "kernel", "untyped"]),
-    ("tools/confirm", &["budget", "lang", "kernel", "vcgen", "solver", "untyped", "engine"]),
+    ("search/confirm", &["lang", "kernel", "untyped"]),
+    ("verdict", &["lang"]),
+    ("tools/report", &["lang", "project", "verdict"]),
     ("checker", &["budget", "lang"]),
     ("tools/conform", &["lang", "checker"]),
     ("search/eval", &["budget", "lang", "checker"]),
@@ -72,23 +78,32 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
         "engine",
         &[
             "budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness", "kernel",
-            "untyped", "sampling", "steps", "project",
+            "untyped", "sampling", "steps", "project", "confirm", "verdict",
         ],
     ),
-    ("tools/studies", &["budget", "lang", "vcgen", "solver", "eval", "refute", "engine"]),
-    ("search/infer", &["budget", "lang", "vcgen", "eval", "refute"]),
-    ("tools/annotate", &["lang", "vcgen", "eval", "refute", "engine", "infer"]),
     (
-        "tools/report",
+        "tools/studies",
         &[
-            "budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer",
-            "annotate",
+            "budget", "lang", "vcgen", "solver", "eval", "refute", "engine", "kernel", "untyped", "project",
+            "verdict",
+        ],
+    ),
+    ("search/infer", &["budget", "lang", "vcgen", "eval", "refute"]),
+    ("tools/annotate", &["budget", "lang", "vcgen", "eval", "refute", "engine", "infer", "verdict"]),
+    (
+        "tools/describe",
+        &[
+            "budget", "lang", "report", "verdict", "vcgen", "solver", "eval", "refute", "engine", "studies",
+            "infer", "annotate",
         ],
     ),
     ("tools/allocator", &[]),
     ("tools/shared-cache", &["vcgen", "solver", "engine"]),
-    ("tools/extract", &["lang", "vcgen", "eval", "engine"]),
-    ("tools/server", &["budget", "lang", "vcgen", "solver", "engine", "report"]),
+    ("tools/extract", &["lang", "vcgen", "eval", "engine", "verdict"]),
+    (
+        "tools/server",
+        &["budget", "lang", "vcgen", "solver", "engine", "project", "verdict", "report", "describe"],
+    ),
     (
         "cli",
         &[
@@ -105,10 +120,14 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
             "studies",
             "infer",
             "report",
+            "describe",
+            "verdict",
+            "project",
             "server",
             "kernel",
             "confirm",
             "conform",
+            "untyped",
             "extract",
             "shared-cache",
             "falsehoods",
@@ -132,6 +151,9 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
             "studies",
             "infer",
             "report",
+            "describe",
+            "verdict",
+            "project",
             "cli",
             "kernel",
             "confirm",
@@ -276,7 +298,7 @@ fn dependencies(root: &Path) -> Vec<Problem> {
     for (folder, may_use) in ALLOWED_DEPENDENCIES {
         let name = crate_name(folder);
         let manifest = read(&root.join(folder).join("Cargo.toml"));
-        for other in ALLOWED_DEPENDENCIES.map(|(folder, _)| crate_name(folder)) {
+        for other in ALLOWED_DEPENDENCIES.iter().map(|(folder, _)| crate_name(folder)) {
             let uses = manifest.lines().any(|line| {
                 line.strip_prefix(other).is_some_and(|rest| rest.starts_with('.') || rest.starts_with(" = {"))
             });
@@ -336,7 +358,7 @@ fn file_writes(root: &Path) -> Vec<Problem> {
     for (path, text) in rust_files(root) {
         if is_product(&path) && !FILE_WRITERS.contains(&path.as_str()) {
             let calls = FILE_WRITES.iter().filter(|call| without_tests(&text).contains(**call));
-            problems.extend(calls.map(|call| format!("{path}: use `engine::files` instead of `{call}`")));
+            problems.extend(calls.map(|call| format!("{path}: use `project::files` instead of `{call}`")));
         }
     }
     problems

@@ -8,10 +8,10 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
+use project::files;
 
 use super::entry::Entry;
 use super::folder::CacheFolder;
-use crate::files;
 
 /// The magic word of an archive; the digit is the format version.
 const ARCHIVE: &str = "paxprove-answers-1";

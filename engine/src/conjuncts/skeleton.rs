@@ -13,11 +13,11 @@ use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::Module;
 use serde::{Deserialize, Serialize};
 use untyped::{OpenGoal, OpenGoals};
+use verdict::wording::listed;
 
 use super::{Answer, Judgment, Origin, actions, definitions_text, import_choices, theorem_name};
 use crate::driver::Front;
 use crate::load::add_standard;
-use crate::wording::listed;
 
 /// The start of the id of an open step.
 pub const ID_PREFIX: &str = "open.";

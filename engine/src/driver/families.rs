@@ -14,19 +14,19 @@ use std::time::Duration;
 
 use anyhow::Result;
 use lang::diag::Severity;
+use verdict::exit::ExitStatus;
+use verdict::obligation::VacuityVerdict;
 
-use super::{Front, Purpose, Run, Until, check_model, exit, prove_checked};
+use super::{Front, Purpose, Run, Until, check_model, prove_checked, search_status};
 use crate::account::Account;
 use crate::attempt::Solving;
 use crate::conjuncts::{Answer, has_saved_conjuncts};
-use crate::exit::ExitStatus;
 use crate::load::LoadedModule;
 use crate::model::{CheckEnd, ConfiguredModel};
 use crate::scope::Scopes;
 use crate::search::stored::StoredProof;
 use crate::search::{self, ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY, INFERENCE, Request};
 use crate::select::Selection;
-use crate::verdict::VacuityVerdict;
 
 /// The run for a wider family than that of the reported one.
 #[derive(Debug)]
@@ -109,17 +109,13 @@ pub(super) fn prove(
         runs.extend(families.prove(configured, Duration::ZERO)?);
     }
 
-    let mut run = combine(runs, finish);
-    if let Some(proof) = run.proof.as_mut().filter(|_| run.model.is_some()) {
-        proof.work_left = Some(account.left());
-    }
-    Ok(run)
+    Ok(combine(runs, finish))
 }
 
 /// Whether the overrides would add nothing to the run without them. For `try`, they only refute that a formula is false.
 fn is_final(run: &Run) -> bool {
     let answers = run.proof.as_ref().map(|proof| &proof.findings.answers).filter(|it| !it.is_empty());
-    exit(run) == ExitStatus::Proved
+    search_status(run) == ExitStatus::Proved
         || (is_usable(run) && answers.is_some_and(|all| !all.values().any(Answer::is_false)))
 }
 
@@ -178,7 +174,7 @@ impl Families<'_> {
             free.iter().find(|it| stored(it) == Some(0)).and_then(|it| self.analyze(it.clone()))
         {
             let wide = self.search(wide, None, kept)?;
-            if exit(&wide) == ExitStatus::Proved || !self.may_widen() {
+            if search_status(&wide) == ExitStatus::Proved || !self.may_widen() {
                 return Ok(vec![wide]);
             }
         }
@@ -193,7 +189,7 @@ impl Families<'_> {
 
         // `try` reports a scope only with a success.
         let has_scope =
-            exit(&run) == ExitStatus::Proved || !matches!(self.original.purpose, Purpose::Judge(_));
+            search_status(&run) == ExitStatus::Proved || !matches!(self.original.purpose, Purpose::Judge(_));
         if !has_scope || goals.is_empty() {
             return Ok(vec![run]);
         }
@@ -265,7 +261,7 @@ fn has_free_data(run: &Run) -> bool {
 
 /// Whether a run has found nothing worse than theorems without a proof.
 fn is_usable(run: &Run) -> bool {
-    matches!(exit(run), ExitStatus::Proved | ExitStatus::Undecided)
+    matches!(search_status(run), ExitStatus::Proved | ExitStatus::Undecided)
 }
 
 /// The names of the theorems that a run has proved, with all vacuity checks.
@@ -280,7 +276,7 @@ fn proved(run: &Run) -> BTreeSet<String> {
         let wanted = theorems.filter(|(_, verdict)| (is_checked && verdict.status.has_proof()) == is_proved);
         wanted.map(|(plan, _)| plan.name.clone()).collect()
     };
-    // A definition that is both an invariant and a property gives its name to two theorems.
+    // A theorem of the module may have the name of a property.
     &names(true) - &names(false)
 }
 
@@ -323,10 +319,10 @@ fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
     let last = runs.len() - 1;
     let position =
         owned.iter().rposition(|it| !it.is_empty()).filter(|_| is_usable(&runs[last])).unwrap_or(last);
-    let is_complete = |run: &Run| !has_free_data(run) || exit(run) == ExitStatus::Proved;
+    let is_complete = |run: &Run| !has_free_data(run) || search_status(run) == ExitStatus::Proved;
     // What `try` calls false without the overrides may hold with them.
-    let is_rejudged =
-        matches!(runs[last].front.purpose, Purpose::Judge(_)) && exit(&runs[position]) != ExitStatus::Proved;
+    let is_rejudged = matches!(runs[last].front.purpose, Purpose::Judge(_))
+        && search_status(&runs[position]) != ExitStatus::Proved;
     let position = (position..last).find(|at| !is_rejudged && is_complete(&runs[*at])).unwrap_or(last);
 
     let mut reported = runs.remove(position);

@@ -12,8 +12,8 @@ use vcgen::obligation::TheoremPlan;
 
 use super::Front;
 use crate::search::Findings;
-use crate::verdict::Verdicts;
-use crate::verdict::checks::{CheckKind, Failure, SideCheck};
+use crate::statuses::Verdicts;
+use crate::statuses::checks::{CheckKind, Failure, SideCheck};
 
 /// Bounds the scope of the theorems that rest on an ignored assumption, and reports the unknown premises.
 pub(super) fn record(

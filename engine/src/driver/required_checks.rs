@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use vcgen::decompose::BY_MODEL_CHECK;
 use vcgen::obligation::SpecificationPart;
+use verdict::theorem::TheoremStatus;
 
 use super::Run;
 use crate::model::ConfiguredModel;
 use crate::statement_form::{is_written, may_use_irregular_premise, required_checks};
-use crate::verdict::TheoremStatus;
-use crate::verdict::checks::{CheckKind, CheckResult, SideCheck};
+use crate::statuses::checks::{CheckKind, CheckResult, SideCheck};
 
 /// Why no check has covered a theorem.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -9,13 +9,14 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::driver::{self, Front, Until};
-use crate::load::LoadedModule;
-use crate::resources::StageTimes;
 use infer::is_plain_name;
 use lang::ast::{Bound, Expr, ExprKind, OperatorDef, Pattern, Unit, UnitKind};
 use lang::parse;
 use lang::typed::Module;
+use verdict::times::StageTimes;
+
+use crate::driver::{self, Front, Until};
+use crate::load::LoadedModule;
 
 /// The prefix of the names of synthetic definitions.
 const PREFIX: &str = "Unused_";

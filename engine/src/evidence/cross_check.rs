@@ -18,7 +18,7 @@ use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationKind, OriginalFormula};
 
 use super::{Evidence, SearchFinding};
-use crate::verdict::{ObligationVerdict, Verdicts};
+use crate::statuses::{ObligationVerdict, Verdicts};
 
 /// A formula with the ids of its obligations, all of which are proved.
 struct ProvedClaim<'a> {

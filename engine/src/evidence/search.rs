@@ -28,7 +28,7 @@ use super::{
 };
 use crate::driver::Front;
 use crate::event::EarlyCounterexample;
-use crate::verdict::{ObligationVerdict, Verdicts};
+use crate::statuses::{ObligationVerdict, Verdicts};
 
 /// The maximum number of goals that are searched for one report.
 const MAX_GOALS: usize = 24;

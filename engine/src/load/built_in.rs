@@ -3,10 +3,10 @@
 use lang::ast::{Module, Name, UnitKind};
 use lang::parse::parse;
 use lang::source::SourceMap;
+use project::stdlib;
 
 use super::add_standard;
 use super::community::is_community_module;
-use crate::stdlib;
 
 /// The module of the pragmas, which has no definition that a theorem could mention.
 pub(super) const PRAGMAS: &str = "TLAPS";

@@ -7,10 +7,10 @@ use lang::ast::{Module, Name, OperatorDef, Unit, UnitKind};
 use lang::diag::Diagnostic;
 use lang::parse::parse;
 use lang::source::FileId;
+use verdict::wording::listed;
 
 use super::built_in::add_built_in;
 use super::{LoadedModule, standard_module_note};
-use crate::wording::listed;
 
 /// The community modules that have Java code or are used by one that has, with the operators that it replaces.
 const OVERRIDDEN: [(&str, &str); 19] = [

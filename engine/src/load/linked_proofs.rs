@@ -17,11 +17,11 @@ use lang::ast::{Module, ProofKind, Theorem, Unit, UnitKind};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::parse::parse;
 use lang::resolve::resolve;
+use project::stdlib;
+use project::texts::SourceProvider;
 
 use super::built_in::{PRAGMAS, add_built_in, avoid_namesakes};
 use super::{LoadedModule, load_external_module};
-use crate::stdlib;
-use crate::texts::SourceProvider;
 
 /// The end of the name of a module with the proofs of another.
 const PROOFS_SUFFIX: &str = "_proofs";

@@ -4,9 +4,9 @@ use lang::config::Config;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::Span;
 use lang::typed::FactKind;
+use project::model_check;
 
 use super::ParsedSpec;
-use crate::model_check;
 
 /// The first `Assert` that a line of the configuration or a theorem depends on. Those of the assumptions are
 /// evaluated before any state.

@@ -19,21 +19,19 @@ use lang::print_typed;
 use lang::resolve::is_built_in_name;
 use lang::sort::Sort;
 use lang::source::Span;
-
 use lang::typed::{
     Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind, ImplicitAssumption,
     ImplicitAssumptionKind, Module, Proof, Quantifier, Symbol,
 };
 use vcgen::alpha::is_alpha_equivalent;
-use vcgen::expr::{self, equal, is_in, not};
+use vcgen::expr::{self, equal, is_in, not, visit_reachable};
+use verdict::wording::listed;
 
 use super::ConfiguredModel;
 use super::backend::Value;
 use super::coincidences::{self, Coincidence};
 use super::family::{has_model_value, strings_of};
 use crate::scope::sizes::{Sizing, statements};
-use crate::wording::listed;
-use vcgen::expr::visit_reachable;
 
 /// With more model values of one sort than this, a single assumption states that all are distinct.
 const MAX_PAIRWISE: usize = 3;

@@ -25,9 +25,9 @@ use super::neighbors::definitions;
 use super::{ActionCoverage, CheckEnd, ModelCheck, ParsedSpec, TRACE};
 use crate::attempt::Solving;
 use crate::load::{LoadedModule, add_standard};
-use crate::model_check::{self, Prepared};
-use crate::stop::{Reason, Stop};
-use crate::wording::listed;
+use budget::stop::{Reason, Stop};
+use project::model_check::{self, Prepared};
+use verdict::wording::listed;
 
 /// The standard modules that formulas about constants may use.
 const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", "TLC"];

@@ -4,14 +4,14 @@ use std::path::PathBuf;
 
 use lang::diag::{Code, Diagnostic, Label, Severity};
 use lang::source::Span;
+use project::module_environment::hash_environment;
+use project::module_files::{FileReads, ReadRecording};
 use serde::{Deserialize, Serialize};
 
 use super::{ActionCoverage, CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
 use crate::cache::Cache;
 use crate::identity::STAGES;
-use crate::module_environment::hash_environment;
-use crate::module_files::{FileReads, ReadRecording};
 use crate::saved::hash_sources;
 
 /// The only warning that a stored check may have.

@@ -13,14 +13,14 @@ use lang::typed::{
 };
 use vcgen::decompose::Decomposition;
 use vcgen::expr::{free_locals, visit_reachable};
+use verdict::wording::listed;
 
 use super::assumptions::{Exclusion, without_model_assumptions};
 use crate::assumptions::consistency::constants_of;
 use crate::assumptions::implied::formula_of;
 use crate::attempt::Solving;
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::vacuity::solve::implies;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
-use crate::wording::listed;
 
 /// Checks those of the `proved` theorems that have a part about constants. `typed` has all assumptions that the
 /// proofs were offered.

@@ -9,14 +9,14 @@ use std::sync::{Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
+use budget::stop::{Reason, Stop};
 use checker::Storage;
+use project::model_check;
+use project::module_files::ReadRecording;
 
 use super::cached_check::CachedCheck;
 use super::{CheckEnd, ConfiguredModel, ModelCheck, backend};
 use crate::attempt::Solving;
-use crate::model_check;
-use crate::module_files::ReadRecording;
-use crate::stop::{Reason, Stop};
 
 /// The interval at which a wait for the search looks for a cancellation.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);

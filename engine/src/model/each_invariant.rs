@@ -1,14 +1,14 @@
 //! Model checks several invariants for a verdict on each: the search is repeated without one that fails.
 
+use budget::stop::Stop;
 use checker::{Confirmation, ErrorKind, Model, Outcome, Report, Value, ViolationKind};
 use lang::ast::Name;
 use lang::config::Config;
 use lang::diag::Diagnostic;
+use project::model_check;
 
 use super::backend::{SHORT_DIVISOR, explore, result_of};
 use super::{ModelCheck, ParsedSpec};
-use crate::model_check;
-use crate::stop::Stop;
 
 /// The invariants that are false or undefined in a reachable state, and the check of the others. The budget is
 /// short, and the other lines of the configuration are not checked.

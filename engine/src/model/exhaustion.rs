@@ -15,12 +15,12 @@ use lang::config::Config;
 use lang::resolve::Purpose;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::typed::{BuiltinSet, VariableId};
+use project::model_check::{self, Prepared};
 
 use super::assertions::{builtin_name, find_expression};
 use super::continued_check::Checkpoint;
 use super::{CheckEnd, ConfiguredModel, ModelCheck, backend};
 use crate::attempt::Solving;
-use crate::model_check::{self, Prepared};
 
 /// The standard modules and operators whose values TLA+ determines. The checker's versions of others may hide a random
 /// draw or an ambiguous choice, such as the order of `SetToSeq`.

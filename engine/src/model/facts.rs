@@ -10,24 +10,25 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use checker::{Handle, Model, Named, Order, Stepper, Task, Value};
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::resolved::{self, ExprKind, Level};
 use lang::source::Span;
 use lang::typed::{FactKind, Time};
+use project::model_check::{self, EVALUATION_STEPS, Prepared};
 use vcgen::alpha::Key;
 use vcgen::decompose::{Decomposition, FOUND};
 use vcgen::obligation::{DerivedInvariant, Source, TheoremPlan};
 use vcgen::print::source_formula;
+use verdict::theorem::TheoremStatus;
+use verdict::wording::{counted, listed};
 
 use super::{ConfiguredModel, ModelCheck, ParsedSpec, backend, theorems};
 use crate::load::import_core_modules;
-use crate::model_check::{self, EVALUATION_STEPS, Prepared};
-use crate::stop::Stop;
-use crate::verdict::checks::CheckKind;
-use crate::verdict::{TheoremStatus, TheoremVerdict, Verdicts};
-use crate::wording::{counted, listed};
+use crate::statuses::checks::CheckKind;
+use crate::statuses::{TheoremVerdict, Verdicts};
 
 /// The lengths of the random walks, which are taken in turn. The long ones go beyond those of the model check.
 const WALK_LENGTHS: [usize; 6] = [8, 16, 32, 64, 256, 1_024];

@@ -5,6 +5,7 @@
 //! An action is missing if, in a finite model, it is enabled where no step takes it, and either no step ever takes
 //! it or no fair behavior passes through such a state. If no fair behavior is left at all, the theorem is vacuous.
 
+use budget::stop::Stop;
 use checker::{Deadlock, FairAction, Model, Named, Outcome, Settings, Task, Violation, ViolationKind};
 use eval::specification::SafetySpec;
 use lang::config::Config;
@@ -12,19 +13,19 @@ use lang::diag::{Code, Diagnostic};
 use lang::resolved::{Expr, ExprKind, Level, Module};
 use lang::source::Span;
 use lang::typed::{Fact, TemporalOp};
+use project::model_check::Prepared;
 use vcgen::decompose::{BY_MODEL_CHECK, Decomposition, Subject};
 use vcgen::obligation::TheoremPlan;
+use verdict::theorem::TheoremStatus;
 
 use super::backend::{SHORT_DIVISOR, configured_task, explore};
 use super::instances::InstanceModel;
 use super::theorems::ModelOfPremises;
 use super::{ConfiguredModel, ParsedSpec, instances, theorems};
 use crate::driver::Front;
-use crate::model_check::Prepared;
 use crate::statement_form::{StatementForm, required_checks};
-use crate::stop::Stop;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
-use crate::verdict::{TheoremStatus, Verdicts};
+use crate::statuses::Verdicts;
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::wording::stop_text;
 
 /// The number of small instances that are tried for a module without a configuration.

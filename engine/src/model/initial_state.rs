@@ -1,18 +1,19 @@
 //! Checks with the model checker that a specification has an initial state. Without one, all its properties hold
 //! vacuously.
 
+use budget::stop::Stop;
 use lang::diag::{Code, Diagnostic};
 use lang::typed::Fact;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::SpecificationPart;
+use verdict::theorem::TheoremStatus;
 
 use super::theorems::ModelOfPremises;
 use super::{ConfiguredModel, ModelCheck, backend, instances, theorems};
 use crate::driver::Front;
 use crate::statement_form::{StatementForm, required_checks};
-use crate::stop::Stop;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
-use crate::verdict::{TheoremStatus, Verdicts};
+use crate::statuses::Verdicts;
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 
 /// Whether the configured model has a state. The model check does not count the states that violate a constraint.
 pub(super) fn check(model: &ConfiguredModel, check: &ModelCheck, stop: &Stop) -> CheckResult {

@@ -6,20 +6,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use budget::stop::Stop;
 use checker::{Confirmation, Deadlock, Model, Outcome, Task};
 use lang::config::Config;
 use lang::typed::{Fact, FactKind};
+use project::model_check::Prepared;
+use verdict::wording::listed;
 
 use super::backend::{self, SHORT_DIVISOR};
 use super::facts::evaluate_conjuncts;
 use super::neighbors::resize::{fitting, is_flat, resized, size};
 use super::neighbors::{Values, with_values};
 use super::{ConfiguredModel, ParsedSpec, TRACE, theorems};
-use crate::model_check::Prepared;
 use crate::scope::witnesses::{Claim, PossibleBound, violated_although_proved};
-use crate::stop::Stop;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
-use crate::wording::listed;
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 
 /// By how much the constants grow. The second increase passes a bound that the configuration nearly reaches.
 const INCREASES: [i64; 2] = [1, 3];

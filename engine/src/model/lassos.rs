@@ -8,13 +8,14 @@ use eval::specification::SafetySpec;
 use lang::diag::Diagnostic;
 use lang::typed::{Fact, Module};
 use vcgen::decompose::Decomposition;
+use verdict::theorem::TheoremStatus;
 
 use super::instances::{self, InstanceModel};
 use super::{backend, theorems};
 use crate::attempt::Solving;
 use crate::driver::Front;
-use crate::verdict::checks::{CheckKind, Failure, SideCheck};
-use crate::verdict::{TheoremStatus, Verdicts};
+use crate::statuses::Verdicts;
+use crate::statuses::checks::{CheckKind, Failure, SideCheck};
 
 /// A failed check for each liveness theorem that a small instance violates, with the behavior.
 pub(crate) fn refute_on_small_instances(
@@ -60,7 +61,7 @@ fn find_violation(
     let with = if bindings.is_empty() {
         String::new()
     } else {
-        format!(" with {}", crate::wording::listed(&bindings))
+        format!(" with {}", verdict::wording::listed(&bindings))
     };
     // The locations of the model checker's diagnostic are in its own copy of the sources.
     let error = Diagnostic::error(

@@ -7,13 +7,20 @@
 //! The *family* is the set of models that the proof covers: the configured one, with its *generalized*
 //! constants left free. An *implicit assumption* is one that the prover adds to the module.
 
+use std::collections::BTreeMap;
+
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Approach, Decomposition, Extras, decompose_within};
+use vcgen::expr::visit_reachable;
 use vcgen::obligation::{ClosingMethod, TheoremPlan, VacuitySubject};
 use vcgen::step_limit::StepLimit;
+use verdict::exit::ExitStatus;
+use verdict::obligation::VacuityVerdict;
+use verdict::theorem::TheoremStatus;
+use verdict::wording::listed;
 
 use super::assertions::find_assertion;
 use super::sampled_counterexamples::{Kind, SampledCounterexample};
@@ -23,15 +30,17 @@ use super::{
 use crate::assumptions::implied::{fixes_value, predicate, without_implied};
 use crate::attempt::{Attempt, Finding, Solving};
 use crate::driver::{Front, Proof};
-use crate::exit::ExitStatus;
 use crate::scope::sizes::statements;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
-use crate::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict, Verdicts};
-use crate::wording::listed;
-use vcgen::expr::visit_reachable;
+use crate::statement_form::StatementForm;
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
+use crate::statuses::{ObligationVerdict, Verdicts};
 
 /// The maximum number of the module's unproved theorems that are model checked.
 const MAX_THEOREM_CHECKS: usize = 4;
+
+/// How a model without parameters can differ from the one that was checked.
+const OTHER_CHOICES: &str =
+    "with another value of a `CHOOSE` or another order of a fold, or in a state that a `VIEW` hides";
 
 /// The results of a run for the configured model.
 #[derive(Clone, Debug)]
@@ -58,7 +67,7 @@ pub struct ModelOutcome {
     pub are_properties_proved: bool,
     /// Whether the proof is about more than the configured model: other constants, or states beyond a
     /// constraint.
-    is_wider: bool,
+    pub is_wider: bool,
     /// Violations, lines that were not honored, and assumptions that are false of the model.
     pub diagnostics: Vec<Diagnostic>,
     /// The contribution to the exit code.
@@ -290,14 +299,14 @@ impl ModelOutcome {
             discard_contradiction(decomposition, proof);
         }
         if model.is_original || !rejected.is_empty() {
-            self.classify_failures(model, decomposition, proof, solving);
+            self.classify_failures(model, decomposition, proof, &front.statement_forms, solving);
         }
         let module = &decomposition.program.module;
         let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
         let config = &model.configuration().config;
         let mut configured = config.invariants.iter().chain(&config.properties).peekable();
         let has_proof = |name: &str| {
-            // A name may be both an invariant and a property.
+            // A theorem of the module may have the name of a property.
             let mut named = verdicts.clone().filter(|(plan, _)| plan.name == name).peekable();
             named.peek().is_some() && named.all(|(_, verdict)| verdict.status == TheoremStatus::Proved)
         };
@@ -399,6 +408,7 @@ impl ModelOutcome {
         model: &ConfiguredModel,
         decomposition: &Decomposition,
         proof: &mut Proof,
+        forms: &BTreeMap<String, StatementForm>,
         solving: &Solving<'_>,
     ) {
         let config = &model.configuration().config;
@@ -410,7 +420,9 @@ impl ModelOutcome {
             let is_configured = model.is_configured(&plan.name);
             let is_refuted = matches!(verdict.status, TheoremStatus::Refuted(_));
             let is_checked = is_configured && self.check.end == CheckEnd::Complete;
-            if is_refuted && !self.is_wider && !is_checked {
+            let may_exclude_traces =
+                !is_configured && forms.get(&plan.name).is_some_and(|it| it.excluding_premise().is_some());
+            if may_exclude_traces || (is_refuted && !self.is_wider && !is_checked) {
                 continue;
             }
             if is_checked
@@ -484,6 +496,7 @@ impl ModelOutcome {
         } else {
             "with other constants"
         };
+        let which = if self.is_wider { which } else { OTHER_CHOICES };
         let constants = (!self.values.is_empty() || constraints.is_empty()).then(|| which.to_owned());
         let beyond =
             (!constraints.is_empty()).then(|| format!("beyond the constraint {}", listed(constraints)));
@@ -498,7 +511,11 @@ impl ModelOutcome {
             Code("outside-model"),
             message,
             plan.span,
-            "holds only for part of the model family",
+            if self.is_wider {
+                "holds only for part of the model family"
+            } else {
+                "depends on a choice that TLA+ leaves open"
+            },
         );
         let values =
             (!self.values.is_empty()).then(|| format!("the configuration has {}", listed(&self.values)));
@@ -511,7 +528,11 @@ impl ModelOutcome {
                 }),
             ])
             .fold(warning.warning(), Diagnostic::note)
-            .help("add an `ASSUME` that constrains the constants, or weaken the property")
+            .help(if self.is_wider {
+                "add an `ASSUME` that constrains the constants, or weaken the property"
+            } else {
+                "make the result of the `CHOOSE` or the fold unique, or weaken the property"
+            })
     }
 }
 

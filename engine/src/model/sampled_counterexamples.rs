@@ -7,18 +7,18 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use checker::{Task, Value, Violation};
 use indexmap::IndexSet;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use sampling::{Formula, Formulas, InductionSearch, Mutator, Samples, SupportSearch, WalkLimits};
+use verdict::wording::counted;
 
 use super::neighbors::{Values, with_values};
 use super::sampled_states::instances;
 use super::{ConfiguredModel, TRACE, backend};
 use crate::load::import_core_modules;
-use crate::stop::Stop;
-use crate::wording::counted;
 
 /// The most states that are sampled in one instance.
 const MAX_STATES: usize = 3_000;

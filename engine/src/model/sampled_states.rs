@@ -5,6 +5,7 @@ pub(super) mod instances;
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use checker::{Handle, Stepper, Task, Value};
 use lang::config::Config;
 use sampling::{Formulas, WalkLimits};
@@ -13,7 +14,6 @@ use untyped::Samples;
 use super::neighbors::{Values, with_values};
 use super::{ConfiguredModel, ParsedSpec, backend};
 use crate::load::import_core_modules;
-use crate::stop::Stop;
 
 /// The most states and work of all walks.
 const MAX_STATES: usize = 4_000;

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use eval::instance::{Constant, Instance, Sizes, instances_until};
 use eval::search::{Confirmation, Predicate, SearchTask, Swarm, confirm_trace, conjuncts};
 use eval::show::Names;
@@ -14,11 +15,10 @@ use eval::successors::SpecPlan;
 use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Fact, Module};
+use verdict::wording::listed;
 
 use super::witnesses::{Claim, PossibleBound, violated_although_proved};
-use crate::stop::Stop;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
-use crate::wording::listed;
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 
 /// The limits of the size that a witness must have.
 const MIN_SIZE: i64 = 4;

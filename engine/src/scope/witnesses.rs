@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use budget::stop::Stop;
 use eval::specification::SafetySpec;
 use lang::diag::{Code, Diagnostic};
 use lang::sort::Sort;
@@ -20,8 +21,7 @@ use crate::model::facts::PROVER_FAULT;
 use crate::model::larger_models::LargerModels;
 use crate::resources::timed;
 use crate::statement_form::StatementForm;
-use crate::stop::Stop;
-use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
+use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 
 /// No instance beyond a larger number could be evaluated.
 const MAX_LITERAL: i64 = 128;

@@ -6,11 +6,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use vcgen::obligation::{ObligationIdx, Part, ProofTree, TheoremPlan};
+use vcgen::obligation::{CandidateProof, ObligationIdx, Part, ProofTree, STUTTERS, TheoremPlan};
 
 use crate::attempt::Attempt;
 use crate::select::Selection;
-use crate::verdict::{self, ChosenAlternative};
+use crate::statuses::{self, ChosenAlternative};
 
 /// The alternatives of a derivation, as far as they are selected.
 #[derive(Clone, Copy)]
@@ -24,7 +24,7 @@ pub(super) struct Alternatives<'a> {
 impl Alternatives<'_> {
     /// The selected obligations of a choice.
     pub(super) fn obligations(&self, chosen: &ChosenAlternative) -> BTreeSet<ObligationIdx> {
-        verdict::selected_obligations(self.tree, self.selection, self.plan, chosen)
+        statuses::selected_obligations(self.tree, self.selection, self.plan, chosen)
     }
 
     /// The first choice of each alternative that has a selected obligation.
@@ -64,7 +64,12 @@ impl Alternatives<'_> {
                     (alternative < last.alternative || *candidate <= last.candidates[position])
                         && self.next_candidate(part, *candidate) == Some(*candidate)
                 };
-                let tried = (0..part.candidates.len()).filter(is_tried);
+                // That a branch fails to stutter says little, if it resembles an abstract action.
+                let is_informative = |candidate: &usize| {
+                    let CandidateProof { name, obligations, .. } = &part.candidates[*candidate];
+                    *candidate == 0 || name != STUTTERS || self.n_unproved(obligations) == 0
+                };
+                let tried = (0..part.candidates.len()).filter(is_tried).filter(is_informative);
                 tried.min_by_key(|it| self.n_unproved(&part.candidates[*it].obligations)).unwrap_or(0)
             };
             let parts = self.plan.alternatives[alternative].parts.iter().enumerate();
@@ -81,7 +86,7 @@ impl Alternatives<'_> {
     }
 
     fn next_candidate(&self, part: &Part, from: usize) -> Option<usize> {
-        verdict::next_candidate(self.tree, self.selection, self.plan, part, from)
+        statuses::next_candidate(self.tree, self.selection, self.plan, part, from)
     }
 
     fn n_unproved<'i>(&self, obligations: impl IntoIterator<Item = &'i ObligationIdx>) -> usize {

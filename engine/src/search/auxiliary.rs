@@ -15,12 +15,12 @@ use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, FOUND, Leaf};
 use vcgen::obligation::{Conjunct, ObligationIdx, Source};
 use vcgen::print::source_formula;
+use verdict::wording::listed;
 
 use super::pool::{Assumptions, CONDITION, GoalId, Group, Origin, Pool};
 use super::prover::Prover;
 use crate::attempt::Finding;
 use crate::vacuity::solve::implies;
-use crate::wording::listed;
 
 /// Conjuncts that are inductive together, given the invariants before them.
 #[derive(Clone, Debug, Serialize, Deserialize)]

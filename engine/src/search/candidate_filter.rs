@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
 use eval::replay::Counterexample;
@@ -15,10 +16,8 @@ use eval::successors::{SpecPlan, Stepper, formulas};
 use eval::value::State;
 use lang::typed::{Expr, Module};
 use refute::{Gate, StepProblem, StepSolver};
+use untyped::inductive_subset::{self, Answer};
 use vcgen::decompose::{Leaf, Subject};
-
-use super::inductive_subset::{self, Answer};
-use crate::stop::Stop;
 
 /// The number of states of each instance in which a candidate is evaluated.
 const N_STATES: usize = 60;

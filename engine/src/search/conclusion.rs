@@ -1,16 +1,21 @@
 //! Ends a search: chooses the derivation to report for each goal, and has them judged.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use anyhow::Result;
+use budget::stop::Reason;
 use infer::SearchEnd;
 use infer::result::PartialResult;
 use lang::diag::{Code, Diagnostic};
 use lang::typed::Module;
+use project::files;
 use solver::backend::UnknownReason;
 use solver::discharge::POSTPONED;
 use vcgen::decompose::{Decomposition, DerivationId};
 use vcgen::obligation::ObligationIdx;
+use verdict::times::StageTimes;
+use verdict::wording::counted;
 
 use super::Search;
 use super::auxiliary::{self, AuxiliaryInvariant};
@@ -20,7 +25,7 @@ use super::proposers::liveness::Liveness;
 use super::prover::Prover;
 use super::stored::{StoredProof, store};
 use super::tasks::liveness::wants_liveness_proof;
-use crate::attempt::{Attempt, Withdrawn};
+use crate::attempt::{Attempt, Withdrawn, file_name};
 use crate::conjuncts::Answer;
 use crate::conjuncts::skeleton::OpenInduction;
 use crate::driver::RunLimit;
@@ -29,11 +34,8 @@ use crate::evidence::{Evidence, ViolatingTrace};
 use crate::imported::{self, ImportedModules};
 use crate::model::assumptions::{Exclusion, Strength};
 use crate::model::sampled_counterexamples::SampledCounterexample;
-use crate::resources::StageTimes;
 use crate::select::Selection;
-use crate::stop::Reason;
-use crate::verdict::{self, AlternativeChoices, Verdicts};
-use crate::wording::counted;
+use crate::statuses::{self, AlternativeChoices, Verdicts};
 
 /// The reason of an obligation that the end of the search has cut off.
 const OUT_OF_TIME: &str = "not tried with the full budget, because the run was out of time";
@@ -78,6 +80,8 @@ pub struct Findings {
     pub(crate) sampled: BTreeMap<usize, SampledCounterexample>,
     /// The kernel's proofs, by the name of the theorem, whether or not they are the reported ones.
     pub untyped: BTreeMap<String, untyped::Proof>,
+    /// The queries of those that are reported, by the id of the obligation.
+    pub kernel_queries: BTreeMap<String, Arc<kernel::Query>>,
     /// How far inference has come, if the run is for that and has failed.
     pub partial: Option<PartialResult>,
     /// The answer for each theorem, by its fact, if the run judges conjuncts.
@@ -106,7 +110,7 @@ impl Results {
     pub(crate) fn judge(&mut self, decomposition: &Decomposition, selection: &Selection) {
         let unproved_imports = imported::unproved_theorems(&decomposition.program.module, &self.imports);
         let verdicts = |evidence: &Evidence| {
-            verdict::compute_verdicts(
+            statuses::compute_verdicts(
                 decomposition,
                 selection,
                 &self.attempts,
@@ -167,7 +171,17 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
     complete_attempts(&mut prover, &theorems, check, is_out_of_time)?;
 
     let open_goals = std::mem::take(&mut prover.untyped.open_goals);
-    let mut findings = Findings { partial: invariants.partial, open_goals, ..Findings::default() };
+    let kernel_queries = std::mem::take(&mut prover.untyped.adopted_queries);
+    if let Some(folder) = prover.settings.dump_smt {
+        for (id, query) in &kernel_queries {
+            files::write(
+                &folder.join(file_name(id)),
+                untyped::pool::to_smtlib(query, prover.settings.limits),
+            )?;
+        }
+    }
+    let mut findings =
+        Findings { partial: invariants.partial, open_goals, kernel_queries, ..Findings::default() };
     for goal in prover.pool.goals.ids() {
         let known = &prover.pool.goals[goal];
         let (fact, trace) =

@@ -17,12 +17,14 @@ use eval::specification::SafetySpec;
 use eval::successors::formulas;
 use lang::typed::Expr;
 use solver::discharge::Round;
+use untyped::inductive_subset;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, Leaf};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
 use self::obstacles::obstacle;
 use self::support::support;
+use super::Search;
 use super::goal_sets::Goals;
 use super::pool::{GoalId, Origin, Status};
 use super::proposers::invariants::Invariants;
@@ -34,7 +36,6 @@ use super::schedule::{DEFINEDNESS, DIRECTED_SAMPLES, KERNEL_FIRST_TURN, KERNEL_F
 use super::tasks::candidates::prove_types;
 use super::tasks::definedness::correct_remedies;
 use super::tasks::inference::{open_session, sampled_types};
-use super::{Search, inductive_subset};
 use crate::conjuncts::{self, Answer, Judged, N_SHOWN_STEPS, Obstacle, PASS};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
@@ -78,6 +79,9 @@ impl Search<'_, '_> {
                 answers.judge_together(prover, invariants, goal)?;
                 prover.draw_consequences(goal)?;
             }
+        }
+        if is_settled_by_kernel(prover) {
+            return Ok(());
         }
         for goal in temporal {
             if is_due(prover, goal) && !is_liveness(prover, goal) {
@@ -368,6 +372,9 @@ fn judge_conjuncts(
             return Ok(panel);
         }
         prove_by_kernel(prover, &open, KERNEL_FOR_CONJUNCTS, &mut panel)?;
+        if is_settled_by_kernel(prover) {
+            return Ok(panel);
+        }
     }
     open_session(prover, invariants, target)?;
     for goal in goals {
@@ -609,6 +616,16 @@ fn answer_for_step(prover: &Prover<'_>, panel: &Panel, step: Counterexample) -> 
         }),
         None => Answer::NotInductive(Box::new(step)),
     }
+}
+
+/// Whether nothing is left to judge. `prove` goes on, since a liveness proof needs sorted proofs of the invariants.
+fn is_settled_by_kernel(prover: &mut Prover<'_>) -> bool {
+    prover.plan.is_judged
+        && [Goals::Open, Goals::Violated]
+            .map(|it| prover.members(it))
+            .concat()
+            .into_iter()
+            .all(|goal| is_liveness(prover, goal))
 }
 
 /// Whether a goal is about a specification, but states neither an invariant nor a step property.

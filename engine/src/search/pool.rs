@@ -20,7 +20,7 @@ use crate::evidence::ViolatingTrace;
 use crate::evidence::search::Searches;
 use crate::imported::ImportedModules;
 use crate::model::sampled_counterexamples::SampledCounterexample;
-use crate::verdict::ChosenAlternative;
+use crate::statuses::ChosenAlternative;
 
 define_id! {
     /// A theorem of the module, in the order of the source.

@@ -14,8 +14,10 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use budget::Budget;
+use budget::stop::Stop;
 use vcgen::decompose::DerivationId;
 use vcgen::obligation::VacuitySubject;
+use verdict::times::StageTimes;
 
 use super::earlier_proofs::EarlierProofs;
 use super::plan::Plan;
@@ -23,9 +25,7 @@ use super::pool::{GoalId, Pool};
 use super::step_results::StepResults;
 use crate::attempt::Solving;
 use crate::driver::Front;
-use crate::resources::StageTimes;
 use crate::select::Selection;
-use crate::stop::Stop;
 
 /// A pool, with the means to derive and solve.
 pub(super) struct Prover<'a> {

@@ -13,12 +13,12 @@ use serde::{Deserialize, Serialize};
 use solver::backend::UnknownReason;
 use solver::discharge::{POSTPONED, Round};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
+use verdict::times::StageTimes;
 
 use super::pool::Pool;
 use crate::attempt::{Attempt, AttemptContext, Finding, Solving, Withdrawn, attempt, without_withdrawn};
 use crate::driver::Front;
 use crate::evidence::search::SearchEffort;
-use crate::resources::StageTimes;
 
 /// The number of proofs, and of failures, beyond which the oldest are forgotten.
 const MAX_RESULTS: usize = 20_000;

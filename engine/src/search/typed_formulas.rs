@@ -10,10 +10,10 @@ use lang::typed::{Expr, ExprKind, Module};
 use vcgen::alpha::is_alpha_equivalent;
 use vcgen::decompose::Decomposition;
 use vcgen::expr::{map_children, sequence_formulas};
+use verdict::times::StageTimes;
 
 use crate::driver::{self, Front, Until};
 use crate::load::{LoadedModule, import_core_modules};
-use crate::resources::StageTimes;
 
 /// The start of the names of the definitions.
 const PREFIX: &str = "StoredFormula_";

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::samples::{Samples, Size, most_typical};
 use eval::specification;
@@ -16,8 +17,6 @@ use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Hypothesis, ObligationIdx, Source, VacuityCheck, VacuitySubject};
-
-use crate::stop::Stop;
 
 /// A theorem with fewer checks than this goes directly to the solver.
 const MIN_CHECKS: usize = 32;

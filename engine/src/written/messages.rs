@@ -7,10 +7,10 @@ use lang::diag::{Code, Diagnostic};
 use lang::resolved::Module;
 use lang::resolved::proofs::{ClaimId, LeafId};
 use steps::LeafResult;
+use verdict::wording::{counted, listed};
 
 use super::{CheckedLeaf, LeafAnswer, NOT_TRIED, TheoremProof};
 use crate::driver::Front;
-use crate::wording::{counted, listed};
 
 /// The codes of the warnings that a written step does not hold.
 pub const FAILURE_CODES: [&str; 4] = ["false-step", "unproved-step", "omitted-step", "invalid-step"];

@@ -17,7 +17,7 @@ use lang::typed::{self, ConstantId, FactKind, Quantifier, Time};
 use crate::attempt::Solving;
 use crate::driver::{self, Front, Run};
 use crate::event::unwatched;
-use crate::verdict::ObligationVerdict;
+use crate::statuses::ObligationVerdict;
 
 /// The work for a counterexample, for a leaf with citations, and for one without a proof.
 const REFUTATION_WORK: Duration = Duration::from_secs(2);

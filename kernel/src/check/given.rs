@@ -13,13 +13,14 @@ use crate::rules::{Hypothesis, Role, Statement};
 use crate::term::{Op, SetOp, Symbol, Term};
 use crate::translate::Translator;
 
-/// The positions of the theorems that [`crate::proofs`] has proved. They are about the root module as it is written.
+/// The positions of the theorems that [`crate::proofs`] has proved. They are about the module as it is written.
 pub(super) fn written_theorems(source: &Source, module: &Module) -> BTreeSet<usize> {
-    if module.name != source.root.name.text || !source.keeps_theorems(module) {
+    if !source.keeps_theorems(module) {
         return BTreeSet::new();
     }
-    let is_proved = |fact: &resolved::Fact| source.proved.contains(&(fact.name.clone(), fact.span));
-    (0..module.facts.len()).filter(|position| is_proved(&module.facts[*position])).collect()
+    (0..module.facts.len())
+        .filter(|position| source.has_written_proof(module, &module.facts[*position]))
+        .collect()
 }
 
 /// The statements of the assumed facts and of the `proved` ones, and the axiom for model values.

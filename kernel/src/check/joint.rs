@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use super::{Checker, formula};
 use crate::Result;
 use crate::certificate::{Attempt, Origin, Step};
-use crate::discharge::Answer;
+use crate::discharge::{Answer, Query};
 use crate::load::load;
 use crate::logic::as_formula;
 use crate::rules::{Goal, GoalId, Hypothesis, Induction, Part, Statement, conjuncts};
@@ -60,19 +60,24 @@ impl Checker<'_> {
         Ok(conjuncts("", &predicate).into_iter().map(|part| Part { is_always: true, ..part }).collect())
     }
 
-    /// Makes one attempt at each of some goals, and records those that succeed.
-    pub fn attempt(&mut self, induction: &mut Induction, attempts: Vec<(GoalId, Attempt)>) -> Vec<Answer> {
+    /// Makes one attempt at each of some goals, and records those that succeed. Returns each answer with its
+    /// query, unless simplification has needed none.
+    pub fn attempt(
+        &mut self,
+        induction: &mut Induction,
+        attempts: Vec<(GoalId, Attempt)>,
+    ) -> Vec<(Answer, Option<Query>)> {
         let claims: Vec<_> =
             attempts.iter().map(|(goal, attempt)| (induction.claim(*goal), attempt)).collect();
         let results = self.discharger.cores(&claims);
 
         let mut answers = Vec::new();
-        for ((goal, attempt), (answer, using)) in attempts.into_iter().zip(results) {
+        for ((goal, attempt), (answer, using, query)) in attempts.into_iter().zip(results) {
             // An answer has a core only if the goal is proved. The record names what that proof has used.
             if answer.core.is_some() {
                 induction.record(goal, Attempt { using, ..attempt });
             }
-            answers.push(answer);
+            answers.push((answer, query));
         }
         answers
     }
@@ -119,7 +124,7 @@ impl Checker<'_> {
     /// The name of each fact that the module assumes or proves by steps, with its text if it was added.
     pub fn assumed(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
         let assumed = self.loaded.module.facts.iter().filter(|fact| {
-            super::is_assumed(fact) || self.source.proved.contains(&(fact.name.clone(), fact.span))
+            super::is_assumed(fact) || self.source.has_written_proof(&self.loaded.module, fact)
         });
         assumed.map(|fact| {
             let added_text = self.loaded.assumptions.get(&fact.span.file);

@@ -93,7 +93,7 @@ impl Proofs<'_> {
         let attempt = attempt_at(&Subgoal::new(Rc::default(), formula.clone()), self.axioms());
         let claim = Claim { hypotheses: Vec::new(), conjunct: "", formula: &formula };
 
-        let (answer, _) = self.discharger.cores(&[(claim, &attempt)]).pop().ok_or("there is no answer")?;
+        let (answer, ..) = self.discharger.cores(&[(claim, &attempt)]).pop().ok_or("there is no answer")?;
         if answer.core.is_some() {
             operator.measure = Some(measure.clone());
         }

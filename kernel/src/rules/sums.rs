@@ -5,7 +5,7 @@ use indexmap::IndexMap;
 use super::folds::{Fold, Laws, law};
 use crate::logic::{
     and, apply, arithmetic, at_most, binder, equal, forall, implies, int, is_integer, make, member, not, or,
-    same_number, triggered, truth, unary,
+    range, same_number, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 
@@ -28,6 +28,7 @@ use crate::term::{Op, SetOp, Term};
 ///
 /// [`Sum::is_number`] and [`Sum::is_bounded`] hold of any call. [`Sum::differs_little`], [`Sum::is_shifted`]
 /// and [`Sum::is_at_most`] hold of any two calls, and [`Sum::differs_at`] does for any value too.
+/// [`union_law`] and [`tail_law`] are about calls whose sets have a certain form.
 ///
 /// # Soundness
 ///
@@ -45,6 +46,8 @@ pub(super) fn sum_laws(fold: &Fold) -> Vec<Laws> {
         Laws { kind: "sum", formulas: vec![of_one(first.is_number()), of_two(are_related)] },
         Laws { kind: "order", formulas: vec![of_one(first.is_bounded()), of_two(first.is_at_most(&second))] },
     ];
+
+    laws[0].formulas.extend(union_law(fold).into_iter().chain(tail_law(fold)));
 
     let updates: Vec<Term> = first.fold.variables.iter().filter_map(|it| update_law(&first, it)).collect();
     if !updates.is_empty() {
@@ -66,6 +69,34 @@ fn update_law(before: &Sum, function: &Term) -> Option<Term> {
     is_applied.then(|| forall(&variables, triggered(&after.fold.value, formula)))
 }
 
+/// For any three calls over sets `A \cup B`, `A` and `B`: if each weight in the first is that in the second plus that in
+/// the third, so is the total. None unless the set is a variable of the fold.
+fn union_law(fold: &Fold) -> Option<Term> {
+    let [left, right] = [(); 2].map(|()| Sum { fold: fold.renamed() });
+    let union = make(Op::Set(SetOp::Union), vec![left.fold.set.clone(), right.fold.set.clone()]);
+    let whole = Sum::over(fold, union)?;
+
+    let adds_up =
+        |of: &dyn Fn(&Sum) -> Term| same_number(&of(&whole), &arithmetic("+", &of(&left), &of(&right)));
+    let formula = implies(&whole.all(|x| adds_up(&|sum| sum.weight(x))), adds_up(&Sum::total));
+    let are_defined = and([&whole, &left, &right].map(Sum::is_defined));
+    Some(law(&[&whole.fold, &left.fold, &right.fold], &are_defined, formula))
+}
+
+/// [`Sum::is_shifted`] for any two calls over sets `1..n`. None unless the set is a variable of the fold.
+fn tail_law(fold: &Fold) -> Option<Term> {
+    let over_indices = || {
+        let length = Term::fresh("n");
+        let mut sum = Sum::over(fold, range(&int(1), &length))?;
+        sum.fold.variables.push(length);
+        Some(sum)
+    };
+    let (whole, tail) = (over_indices()?, over_indices()?);
+    let lengths = [&whole, &tail].map(|it| is_integer(&it.fold.set.args[1]));
+    let are_defined = and([whole.is_defined(), tail.is_defined()].into_iter().chain(lengths));
+    Some(law(&[&whole.fold, &tail.fold], &are_defined, whole.is_shifted(&tail)))
+}
+
 /// A call of a fold that adds. Its methods build terms and formulas about that call.
 struct Sum {
     /// The fold, with variables of its own.
@@ -73,6 +104,14 @@ struct Sum {
 }
 
 impl Sum {
+    /// A call with fresh variables, but with this term for the one that is its set, if there is one.
+    fn over(fold: &Fold, set: Term) -> Option<Self> {
+        let mut fold = fold.renamed();
+        let position = fold.variables.iter().position(|it| *it == fold.set)?;
+        let variable = fold.variables.remove(position);
+        Some(Self { fold: fold.with(&IndexMap::from([(variable, set)])) })
+    }
+
     /// The piece of an element.
     fn summand(&self, element: &Term) -> Term {
         self.fold.at(&self.fold.piece, element)

@@ -19,7 +19,9 @@ impl Translator<'_> {
 
     /// The first definition of which this one is an [equal copy](Self::is_copy).
     pub(super) fn original(&mut self, id: DefId) -> DefId {
-        let Some(originals) = self.originals.as_mut().filter(|_| self.visibility.is_none()) else { return id };
+        let Some(originals) = self.originals.as_mut().filter(|_| self.visibility.is_none()) else {
+            return id;
+        };
         let module = self.module;
         *originals.entry(id).or_insert_with(|| {
             let mut plain = Self { originals: None, ..Self::new(module) };

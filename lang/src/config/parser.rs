@@ -8,6 +8,7 @@ use std::vec::IntoIter;
 use super::lexer::{is_word_char, tokenize};
 use super::{Binding, Config, Replacement, Value};
 use crate::ast::Name;
+use crate::decode;
 use crate::diag::{Checked, Code, Diagnostic};
 use crate::near::near;
 use crate::source::{FileId, Span};
@@ -273,6 +274,9 @@ impl Parser {
         }
         if let Some(token) = self.tokens.next_if(|token| token.text.len() > 1 && token.text.starts_with('"'))
         {
+            if token.text.contains(decode::UNDECODABLE) {
+                return Err(decode::undecodable(token.span).into());
+            }
             // TLC does not resolve escapes here.
             return Ok(Value::Str(token.text[1..token.text.len() - 1].to_owned()));
         }

@@ -2,18 +2,25 @@
 //!
 //! `INVARIANT Inv` is `THEOREM Spec => []Inv`, and `PROPERTY P` is `THEOREM Spec => P`.
 
+use std::collections::BTreeSet;
+
 use super::{Config, unknown_name};
 use crate::ast::{Expr, ExprKind, Module, Name, Proof, ProofKind, Statement, Theorem, Unit, UnitKind};
 use crate::diag::Diagnostic;
 
-/// One theorem for each invariant and each property of the configuration.
+/// One theorem for each definition that the configuration names as an invariant or a property.
 pub fn theorems(config: &Config, root: &Module, library: &[Module]) -> Result<Vec<Unit>, Vec<Diagnostic>> {
     let scope = Scope { modules: extended(root, library) };
     let mut problems = Vec::new();
     let specification = scope.specification(config, &mut problems);
     let mut units: Vec<Unit> = Vec::new();
+    let mut seen = BTreeSet::new();
     let invariants = config.invariants.iter().map(|name| (name, true));
     for (name, is_invariant) in invariants.chain(config.properties.iter().map(|name| (name, false))) {
+        // The kernel refers to a theorem by its name. As an invariant, a predicate implies itself as a property.
+        if !seen.insert(&name.text) {
+            continue;
+        }
         let Some(defined) = scope.definition(name, &mut problems) else { continue };
         let Some(specification) = &specification else { continue };
         let claimed = named(name);

@@ -1,6 +1,7 @@
 //! Syntax errors as data, and their conversion to [`Diagnostic`], which holds all message text.
 
 use crate::copied_text::intended_text;
+use crate::decode;
 use crate::diag::{Code, Diagnostic};
 use crate::notation::tla_equivalent;
 use crate::source::Span;
@@ -232,6 +233,9 @@ impl From<ParseError> for Diagnostic {
                 "unknown escape",
             )
             .help("write `\\\\` for a backslash; the other escapes are `\\\"`, `\\t`, `\\n`, `\\f`, `\\r`"),
+            ParseError::UnknownCharacter { character: decode::UNDECODABLE, at, .. } => {
+                decode::undecodable(at)
+            }
             ParseError::UnknownCharacter { character, n_more, at } => {
                 // Show a letter as it is; escape other characters, which may be invisible.
                 let is_letter = character.is_alphabetic();

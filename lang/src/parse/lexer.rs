@@ -12,6 +12,7 @@ use super::errors::ParseError;
 use super::operators;
 use super::token::{Kind, TAB, Token};
 use crate::copied_text::intended_text;
+use crate::decode::UNDECODABLE;
 use crate::source::{FileId, LINE_ENDS, Span};
 
 /// The output of the lexer.
@@ -117,7 +118,7 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
                 Ok(length) => {
                     lexer.bump(length);
                     let end = range.end + length;
-                    errors.extend(bad_escapes(&reader, range.start, &text[range.start..end]));
+                    errors.extend(errors_in_string(&reader, range.start, &text[range.start..end]));
                     tokens.push(reader.token(Kind::Text, range.start, end));
                 }
                 Err(length) => {
@@ -421,7 +422,7 @@ fn edit_distance(from: &str, to: &str) -> usize {
     strsim::levenshtein(&from.chars().take(32).collect::<String>(), to)
 }
 
-fn bad_escapes(reader: &Reader<'_>, start: usize, quoted: &str) -> Vec<ParseError> {
+fn errors_in_string(reader: &Reader<'_>, start: usize, quoted: &str) -> Vec<ParseError> {
     let mut errors = Vec::new();
     let mut letters = quoted.char_indices();
     while let Some((at, letter)) = letters.next() {
@@ -433,6 +434,10 @@ fn bad_escapes(reader: &Reader<'_>, start: usize, quoted: &str) -> Vec<ParseErro
             errors.push(ParseError::UnknownEscape { character: escaped, at });
         }
     }
+    errors.extend(quoted.find(UNDECODABLE).map(|offset| {
+        let at = reader.span(start + offset, start + offset + UNDECODABLE.len_utf8());
+        ParseError::UnknownCharacter { character: UNDECODABLE, n_more: 0, at }
+    }));
     errors
 }
 

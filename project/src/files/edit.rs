@@ -6,10 +6,11 @@ use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
-use lang::decode::EncodedLines;
+use lang::decode::UNDECODABLE;
 use lang::source::SourceMap;
 use similar::{ChangeTag, TextDiff};
 
+use super::encoded_lines::EncodedLines;
 use super::{CHANGED, OutputFile, WriteMode, copy_access, write_failure, write_with};
 
 /// A change to a source file. If it cannot be saved, the error shows it as a diff.
@@ -89,12 +90,13 @@ fn apply(edit: SourceEdit<'_>, bytes: &[u8]) -> Option<Vec<u8>> {
         let line = old.lines.get(line_idx)?;
         match change.tag() {
             ChangeTag::Equal => new.extend_from_slice(line),
+            // The line has lost the bytes that could not be decoded.
+            ChangeTag::Insert if change.value().contains(UNDECODABLE) => return None,
             ChangeTag::Insert => new.extend(old.encode_like(change.value(), line)),
             ChangeTag::Delete => {}
         }
     }
 
-    new.extend_from_slice(old.padding);
     Some(new)
 }
 
@@ -127,15 +129,18 @@ mod tests {
 
     #[test]
     fn an_edit_keeps_the_form_of_its_file() {
-        let forms: [fn(&str) -> Vec<u8>; 7] = [
+        let forms: [fn(&str) -> Vec<u8>; 6] = [
             |text| format!("\u{feff}{text}").into(),
             |text| text.replace('\n', "\r").into(),
             |text| text.replace('\n', "\r\n").replace("1\r\n", "1\n").into(),
             |text| text.replace("A ==", "A\u{2003}==").into(),
-            |text| text.chars().map(|it| u8::try_from(it).unwrap()).collect(),
             |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect(),
             |text| {
-                text.replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).chain(*b"\n").collect()
+                format!("\u{feff}{text}")
+                    .replace('\n', "\r\n")
+                    .encode_utf16()
+                    .flat_map(u16::to_le_bytes)
+                    .collect()
             },
         ];
         let folder = tempfile::tempdir().unwrap();
@@ -148,5 +153,19 @@ mod tests {
             assert_eq!(fs::read(path).unwrap(), encode(NEW));
             assert_eq!(fs::read(backup).unwrap(), encode(OLD));
         }
+    }
+
+    #[test]
+    fn an_edit_loses_no_undecodable_byte() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = &folder.path().join("M.tla");
+        let old = "A == 1 \\* 100 \u{fffd}C\n";
+        fs::write(path, b"A == 1 \\* 100 \xb0C\n").unwrap();
+
+        let error = SourceEdit { path, old, new: &old.replace("A ==", "B ==") }.save().unwrap_err();
+        assert!(error.to_string().contains("save it as UTF-8"), "{error}");
+
+        SourceEdit { path, old, new: &format!("{old}B == 2\n") }.save().unwrap();
+        assert_eq!(fs::read(path).unwrap(), b"A == 1 \\* 100 \xb0C\nB == 2\n");
     }
 }

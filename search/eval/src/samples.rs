@@ -207,7 +207,11 @@ impl Samples {
 
         let mut error = None;
         let mut walk = |found: EnumeratedInstance| {
-            let own = Budget::new(if budget.is_exhausted() { Duration::ZERO } else { self.allowance });
+            // Even a walk without work would compile the specification.
+            if budget.is_exhausted() || is_stopped() {
+                return None;
+            }
+            let own = Budget::new(self.allowance);
             let sample = Sample::of(steps, found, &|| own.is_exhausted() || is_stopped());
             sample.map_err(|it| error.get_or_insert(it)).ok().flatten()
         };

@@ -8,16 +8,17 @@ use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, StuckReason};
 use eval::instance::Choices;
 use eval::value::{State, Value};
 use lang::ids::IdVec;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 
 use crate::support::{EvalFixture, build_fixture};
 
 /// A deterministic pseudorandom generator.
-struct Random(u64);
+struct Random(SplitMix64);
 
 impl Random {
     fn below(&mut self, n: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) % n
+        self.0.random_range(0..n)
     }
 
     fn pick<'x>(&mut self, items: &[&'x str]) -> &'x str {
@@ -82,7 +83,7 @@ fn formula(random: &mut Random, depth: u64, n_bound: u64) -> (String, String) {
 
 #[test]
 fn families_are_quantified_over_like_numbers() {
-    let mut random = Random(1);
+    let mut random = Random(SplitMix64::seed_from_u64(1));
     let pairs: Vec<(String, String)> = (0..400).map(|_| formula(&mut random, 3, 0)).collect();
     let texts: Vec<&str> = pairs.iter().flat_map(|(a, b)| [a.as_str(), b.as_str()]).collect();
     let fixture = build_fixture(&texts, Choices::default());

@@ -7,6 +7,8 @@
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 
 use crate::support::build_fixture;
 
@@ -62,12 +64,11 @@ enum Formula {
 }
 
 /// A deterministic pseudorandom generator.
-struct Dice(u64);
+struct Dice(SplitMix64);
 
 impl Dice {
     fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        self.0 >> 33
+        self.0.random_range(0..1 << 31)
     }
 
     fn below(&mut self, n: u32) -> i64 {
@@ -519,7 +520,7 @@ fn either(a: Answer<bool>, b: Answer<bool>) -> Answer<bool> {
 
 /// Tests the formulas generated from a seed. Returns how many both evaluators decided, and the disagreements.
 fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
-    let mut maker = Maker { dice: Dice(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) + 1), n_names: 0 };
+    let mut maker = Maker { dice: Dice(SplitMix64::seed_from_u64(seed)), n_names: 0 };
     let formulas: Vec<Formula> = (0..n_formulas).map(|_| maker.quantified(size)).collect();
     let texts: Vec<String> = formulas.iter().map(formula_text).collect();
     let expressions: Vec<&str> = texts.iter().map(String::as_str).collect();

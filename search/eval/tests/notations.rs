@@ -6,6 +6,8 @@
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
 
 use crate::support::build_fixture;
 
@@ -74,15 +76,13 @@ fn with(parts: &[&Both], text: impl Fn(&[&str]) -> String) -> Both {
 }
 
 struct Maker {
-    state: u64,
+    random: SplitMix64,
     n_names: usize,
 }
 
 impl Maker {
     fn below(&mut self, n: usize) -> usize {
-        self.state =
-            self.state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        usize::try_from(self.state >> 33).unwrap_or(0) % n
+        self.random.random_range(0..n)
     }
 
     fn numbers(&mut self, size: u32) -> Both {
@@ -188,7 +188,7 @@ impl Maker {
 /// Tests the formulas generated from a seed. Returns how many were decided in both notations, and the
 /// disagreements.
 fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
-    let mut maker = Maker { state: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) + 1, n_names: 0 };
+    let mut maker = Maker { random: SplitMix64::seed_from_u64(seed), n_names: 0 };
     let formulas: Vec<Both> = (0..n_formulas).map(|_| maker.formula(size)).collect();
     let expressions: Vec<&str> = formulas.iter().flatten().map(String::as_str).collect();
     let fixture = build_fixture(&expressions, Choices::default());

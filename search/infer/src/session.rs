@@ -85,13 +85,11 @@ pub struct Options {
     pub n_literals: usize,
     /// The seed of random walks.
     pub seed: u64,
-    /// Has no effect: inference runs on one thread.
-    pub n_workers: usize,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { time: Duration::from_secs(60), size: 3, n_names: 5, n_literals: 6, seed: 0, n_workers: 1 }
+        Self { time: Duration::from_secs(60), size: 3, n_names: 5, n_literals: 6, seed: 0 }
     }
 }
 

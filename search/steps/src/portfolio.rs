@@ -159,6 +159,7 @@ pub(crate) fn attempt(
             mentions(&["Cardinality"]) || (tactic == Axioms && mentions(&["IsFinite"]))
         }
         "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),
+        "axiom TailSize" => tactic == Axioms && mentions(&["Cardinality"]) && mentions(&["Len"]),
         "axiom FarRemainder" => tactic == Axioms && mentions(&["%"]),
         "axiom PigeonholeOutside" | "axiom Removal" => tactic == Extensional && mentions(&["Cardinality"]),
         _ => symbols(&axiom.formula).iter().any(|it| {

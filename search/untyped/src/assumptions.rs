@@ -73,7 +73,7 @@ fn does_without(search: &mut Search<'_, '_>, goal: GoalId, assumption: &String, 
     };
 
     let answers = search.checker.attempt(&mut search.induction, vec![(goal, attempt)]);
-    let is_proved = answers.iter().all(|answer| answer.core.is_some());
+    let is_proved = answers.iter().all(|(answer, _)| answer.core.is_some());
     if !is_proved {
         search.needed_assumptions.insert((goal, assumption.clone()));
     }

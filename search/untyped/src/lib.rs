@@ -12,6 +12,7 @@
 mod assumptions;
 mod candidates;
 mod clauses;
+pub mod inductive_subset;
 mod laws;
 mod names;
 mod open_goals;

@@ -1,10 +1,11 @@
 //! The result of a search: for each theorem, a proof that the kernel has accepted, or the goal that stays open.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use indexmap::IndexMap;
-use kernel::GoalId;
 use kernel::certificate::{Conjunct, Origin, Rule, Step};
+use kernel::{GoalId, Query};
 use serde::{Deserialize, Serialize};
 
 use crate::open_goals::OpenGoals;
@@ -76,6 +77,8 @@ pub struct ProvedGoal {
     pub core: Vec<String>,
     /// Its cost in resource units.
     pub rlimit: u64,
+    /// The query that has proved it, unless simplification has.
+    pub query: Option<Arc<Query>>,
 }
 
 /// A goal that no attempt has proved.
@@ -113,7 +116,7 @@ pub(crate) fn failure(search: &Search<'_, '_>, goal: GoalId) -> Failure {
 }
 
 fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
-    let Search { checker, induction, candidates, laws, costs, .. } = search;
+    let Search { checker, induction, candidates, laws, costs, queries, .. } = search;
     let needed = checker.conclude(induction, theorem)?;
     let assumed: Vec<(&str, &str)> =
         checker.assumed().map(|(name, text)| (name, text.unwrap_or(name))).collect();
@@ -140,6 +143,7 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
                 path,
                 core: attempt.using.iter().map(shown).collect(),
                 rlimit: costs[&goal],
+                query: queries[&goal].clone(),
             });
         }
 

@@ -252,6 +252,29 @@ impl Solver for Pool {
     }
 }
 
+/// A query as a file for the `z3` program, with the options that it was solved with.
+pub fn to_smtlib(query: &Query, limits: Limits) -> String {
+    let Query { script, rlimit, mbqi, is_guided, depth: [eager, lazy], n_assumptions } = query;
+    let mut text = String::new();
+    if *is_guided {
+        text.push_str(
+            "; paxprove has instantiated the quantifiers itself, so Z3 alone may need far longer.\n",
+        );
+    } else {
+        let _ = writeln!(text, "(set-option :smt.mbqi {mbqi})\n(set-option :rlimit {rlimit})");
+        let _ = writeln!(
+            text,
+            "(set-option :smt.qi.eager_threshold {eager})\n(set-option :smt.qi.lazy_threshold {lazy})"
+        );
+    }
+    let _ = writeln!(text, "(set-option :auto_config false)\n(set-option :smt.case_split 3)");
+    let _ = writeln!(text, "(set-option :smt.random_seed {})", limits.seed);
+
+    let assumptions: Vec<String> = (0..*n_assumptions).map(|number| format!("h{number}")).collect();
+    let declared = assumptions.into_iter().filter(|name| script.contains(&format!("(declare-const {name} ")));
+    format!("{text}{script}(check-sat-assuming ({}))\n", Vec::from_iter(declared).join(" "))
+}
+
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

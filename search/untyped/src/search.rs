@@ -5,12 +5,13 @@
 //! candidates (Houdini), at the cost of those that the theorems need.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use indexmap::{IndexMap, IndexSet};
 use kernel::certificate::{Origin, Step};
 use kernel::check::Checker;
-use kernel::{CaseKind, GoalId, Induction, Solver};
+use kernel::{CaseKind, GoalId, Induction, Query, Solver};
 
 use crate::candidates::Candidates;
 use crate::names::{self, Names};
@@ -39,6 +40,8 @@ pub(crate) struct Search<'a, 'k> {
     pub(crate) laws: Vec<Step>,
     /// The resource units of the last proof of each goal.
     pub(crate) costs: BTreeMap<GoalId, u64>,
+    /// The query of that proof, if it has one.
+    pub(crate) queries: BTreeMap<GoalId, Option<Arc<Query>>>,
 
     pub(crate) pool: &'a Pool,
     /// What preconditions are tested on, and written in.
@@ -126,6 +129,7 @@ pub(crate) fn run(
         candidates,
         laws,
         costs,
+        queries: BTreeMap::new(),
         pool,
         samples,
         supports,
@@ -255,7 +259,9 @@ impl Search<'_, '_> {
             attempts.push((goal, Selector { needed: &needed, ..self.selector() }.attempt(goal, stage)));
         }
 
-        for (goal, answer) in goals.into_iter().zip(self.checker.attempt(&mut self.induction, attempts)) {
+        for (goal, (answer, query)) in
+            goals.into_iter().zip(self.checker.attempt(&mut self.induction, attempts))
+        {
             tracing::debug!(
                 stage = self.position(goal),
                 is_proved = answer.core.is_some(),
@@ -265,6 +271,7 @@ impl Search<'_, '_> {
             );
             if answer.core.is_some() {
                 self.costs.insert(goal, answer.rlimit);
+                self.queries.insert(goal, query.map(Arc::new));
                 if self.position(goal) > 0 && self.induction.cases()[goal.case].kind == CaseKind::Step {
                     self.last_stages.insert(goal.conjunct, self.position(goal));
                 }

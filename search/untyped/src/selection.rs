@@ -1,6 +1,6 @@
 //! The stages of a goal: which hypotheses each attempt selects, and with which settings it queries the solver.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
 use kernel::certificate::{Attempt, Rule, Triggers};
@@ -380,21 +380,12 @@ impl Selector<'_> {
                 && it.variables.is_subset(read)
                 && it.clause.as_ref().is_some_and(|clause| clause.is_about(&words))
         };
-        let clauses = self.offered(goal).map(|(_, it)| it).filter(is_relevant);
+        let mut clauses: Vec<&Candidate> = self.offered(goal).map(|(_, it)| it).filter(is_relevant).collect();
 
-        // Some variables have hundreds of simple clauses, which must not crowd out those that relate others.
-        let mut counts: BTreeMap<&BTreeSet<usize>, usize> = BTreeMap::new();
         let in_goal = variables(self.induction.formula(goal));
-        let mut ranked = Vec::new();
-        for (position, clause) in clauses.enumerate() {
-            let count = counts.entry(&clause.variables).or_default();
-            *count += 1;
-            ranked.push((clause.variables.is_disjoint(&in_goal), *count, position, clause));
-        }
-        ranked.sort_by_key(|(is_unrelated, count, ..)| (*is_unrelated, *count));
-        ranked.truncate(MAX_CLAUSES);
-        ranked.sort_by_key(|(is_unrelated, _, position, _)| (*is_unrelated, *position));
-        ranked.into_iter().map(|(.., clause)| clause).collect()
+        clauses.sort_by_key(|it| it.variables.is_disjoint(&in_goal));
+        clauses.truncate(MAX_CLAUSES);
+        clauses
     }
 
     fn offered(&self, goal: GoalId) -> impl Iterator<Item = (usize, &Candidate)> {
@@ -541,7 +532,7 @@ fn with_facts(
 
     let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
     let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
-        "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+        "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" | "axiom TailSize" => false,
         name if stage.compares_levels && symbols(&axiom.formula).iter().any(|it| is_count(it)) => {
             matches!(name, "axiom Size" | "axiom SubsetSize")
         }

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
+use budget::stop::Stop;
 use engine::assumptions::added_assumptions;
 use engine::driver::{Front, Run};
-use engine::stop::Stop;
 use lang::typed::FactKind;
 use solver::backend::Limits;
 use untyped::pool::Pool;

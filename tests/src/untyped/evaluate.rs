@@ -2,8 +2,8 @@
 //!
 //! Invariants: the evaluator reads the tree before sort inference and shares no code with the prover or with
 //! `eval`. Every result is correct for the model; if only some members of a set can be enumerated, there is a
-//! result only if one of them decides it. Boolean operators follow the liberal interpretation: `/\` and the
-//! like return a Boolean for any operands.
+//! result only if one of them decides it. As in TLAPS, a value `v` that is used as a formula
+//! means `v = TRUE`.
 
 use std::collections::BTreeMap;
 
@@ -67,7 +67,7 @@ impl<'m> Evaluator<'m> {
     /// Whether a formula is true.
     pub fn truth(&mut self, formula: &Expr, at: Moment) -> EvalResult<bool> {
         let value = self.value(formula, at)?;
-        self.model.truth(&value)
+        UntypedModel::truth(&value)
     }
 
     /// Runs `work` with `local` bound to `value`.
@@ -534,7 +534,7 @@ impl<'m> Evaluator<'m> {
                 ((Value::Number(a), Value::Number(b)), Comparison::LessEqual) => Ok(a <= b),
                 ((a, b), op) => {
                     let value = self.model.unspecified(&format!("{op:?}"), &[&a, &b])?;
-                    self.model.truth(&value)
+                    UntypedModel::truth(&value)
                 }
             },
             ExprKind::Unchanged(a) => self.unchanged(a, at),

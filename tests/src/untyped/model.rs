@@ -161,15 +161,12 @@ impl UntypedModel {
         values.get(position).cloned().ok_or(Undecided("no values"))
     }
 
-    /// Interprets a value as a formula. TLA+ leaves the result unspecified for non-Boolean values.
-    pub fn truth(&self, value: &Value) -> EvalResult<bool> {
-        if let Value::Truth(truth) = value {
-            return Ok(*truth);
-        }
+    /// Interprets a value as a formula.
+    pub fn truth(value: &Value) -> EvalResult<bool> {
         if let Value::Large(_) = value {
             return Err(Undecided("a large set as a formula"));
         }
-        Ok(self.number("truth", &[value]).is_multiple_of(2))
+        Ok(matches!(value, Value::Truth(true)))
     }
 
     /// The position of a value in the preference order of `CHOOSE`.

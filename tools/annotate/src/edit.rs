@@ -8,13 +8,13 @@ use anyhow::{Result, bail};
 use engine::conjuncts::import_choices;
 use engine::driver::{self, Front, Run, Until};
 use engine::load::{LoadedModule, add_standard};
-use engine::resources::StageTimes;
 use engine::search::auxiliary::AuxiliaryInvariant;
 use infer::{fresh_name, sum_definition, used_names};
 use lang::ast::{self, UnitKind};
 use lang::diag::Severity;
 use lang::pluscal;
 use lang::typed::Module;
+use verdict::times::StageTimes;
 
 use crate::premises::Premises;
 

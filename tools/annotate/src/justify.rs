@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use budget::stop::Stop;
 use engine::driver::Run;
 use engine::search::auxiliary::{AuxiliaryInvariant, ConjunctKind};
-use engine::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
 use eval::successors::{SpecPlan, Stepper};

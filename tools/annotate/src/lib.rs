@@ -14,13 +14,12 @@ mod premises;
 use std::collections::BTreeSet;
 
 use anyhow::{Result, bail};
+use budget::stop::{Reason, Stop};
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Purpose, Run, RunLimit};
 use engine::model::outcome::ModelOutcome;
 use engine::search::stored::StoredProof;
 use engine::select::Selection;
-use engine::stop::{Reason, Stop};
-use engine::verdict::{TheoremStatus, VacuityVerdict};
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::Predicate;
 use infer::result::{Conjunct, Lemmas, PartialResult, Violation};
@@ -28,6 +27,8 @@ use infer::{Options, Protocol};
 use lang::typed::{FactKind, Module};
 use refute::violation::ViolationSearch;
 use vcgen::obligation::VacuitySubject;
+use verdict::obligation::VacuityVerdict;
+use verdict::theorem::TheoremStatus;
 
 use self::edit::ModuleEdit;
 use self::premises::Premises;
@@ -45,6 +46,26 @@ pub struct InferenceResult {
     pub lemmas: Option<ModuleEdit>,
     /// The result of model checking the TLC configuration, if the module has one.
     pub model: Option<ModelOutcome>,
+}
+
+impl InferenceResult {
+    /// The run that proves the invariants, if there is one.
+    pub fn proof_run(&self) -> Option<&Run> {
+        match &self.outcome {
+            InferenceOutcome::AlreadyProved(run) => Some(run),
+            InferenceOutcome::Invariant(found) => Some(&found.run),
+            InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => None,
+        }
+    }
+
+    /// The same, for the kernel to confirm.
+    pub fn proof_run_mut(&mut self) -> Option<&mut Run> {
+        match &mut self.outcome {
+            InferenceOutcome::AlreadyProved(run) => Some(run),
+            InferenceOutcome::Invariant(found) => Some(&mut found.run),
+            InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => None,
+        }
+    }
 }
 
 /// The outcome of invariant inference.

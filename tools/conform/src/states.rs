@@ -9,7 +9,7 @@ use crate::entry::Problem;
 
 /// The values of the variables in each state of a trace in ITF, or in the JSON of TLC.
 pub fn read_states(bytes: &[u8], program: &Program) -> Result<Vec<Vec<Value>>, Problem> {
-    let text = lang::decode::decode(bytes).ok_or("it is not a text file")?.text.into_bytes();
+    let text = lang::decode::data(bytes).map_err(|error| error.to_string())?.into_bytes();
     serde_json::from_slice::<serde::de::IgnoredAny>(&text)
         .map_err(|error| format!("it is not JSON: {error}"))?;
     let mut document = Document::new(text, usize::MAX).ok_or("it is neither an ITF trace nor one of TLC")?;

@@ -23,10 +23,10 @@ use std::path::Path;
 
 use engine::driver::{self, Front, Run, Until};
 use engine::load::LoadedModule;
-use engine::resources::StageTimes;
-use engine::verdict::TheoremStatus;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
+use verdict::theorem::TheoremStatus;
+use verdict::times::StageTimes;
 
 use crate::inline::Inliner;
 use crate::layout::Layout;

@@ -7,41 +7,42 @@
 
 use std::collections::BTreeSet;
 
-use engine::driver::Run;
 use lang::diag::Diagnostic;
 use lang::source::Span;
-use vcgen::obligation::ObligationIdx;
-
-use super::Request;
-use super::findings::{Finding, Priority, detailed_findings};
+use verdict::Verdict;
+use verdict::finding::{Finding, Priority};
+use verdict::record::Proof;
 
 /// The findings of the model check and the proofs, split by how they are shown.
 #[derive(Debug, Default)]
-pub struct Digest {
+pub(crate) struct Digest {
     /// The findings shown in full.
-    pub full: Vec<Diagnostic>,
+    pub(crate) full: Vec<Diagnostic>,
     /// The number of the remaining findings.
-    pub n_others: usize,
-    /// The obligation of the most important finding, with its priority.
-    pub first: Option<(ObligationIdx, Priority)>,
+    pub(crate) n_others: usize,
+    /// The command that helps most with the most important finding, if that is about an obligation.
+    pub(crate) next_step: Option<String>,
 }
 
-/// Selects the findings to show in full; all of them if `show_all`.
-pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
-    let mut findings = detailed_findings(run, request);
+/// Selects the findings to show in full, all if `show_all`, except those that are `printed` already.
+pub(crate) fn select_findings(
+    verdict: &Verdict,
+    proof: &Proof,
+    printed: &[Diagnostic],
+    show_all: bool,
+) -> Digest {
+    let mut findings = verdict.findings.clone();
     findings.sort_by_key(|finding| finding.priority);
-    let first = findings.first().and_then(|finding| Some((finding.obligation?, finding.priority)));
+    let next_step = findings.first().filter(|it| it.obligation.is_some()).and_then(|it| it.next_step.clone());
     let mut seen: BTreeSet<Span> = BTreeSet::new();
-    let mut digest = Digest { first, ..Digest::default() };
-    let printed: Vec<&Diagnostic> =
-        request.printed.iter().filter(|it| it.file == run.front.file).map(|it| &it.diagnostic).collect();
+    let mut digest = Digest { next_step, ..Digest::default() };
     let is_printed = |finding: &mut Finding| {
         let Diagnostic { message, primary, .. } = &finding.diagnostic;
         printed.iter().any(|it| it.message == *message && it.primary == *primary)
     };
-    seen.extend(findings.extract_if(.., is_printed).flat_map(|finding| causes(run, &finding)));
+    seen.extend(findings.extract_if(.., is_printed).flat_map(|finding| causes(proof, &finding)));
     for finding in findings {
-        let causes = causes(run, &finding);
+        let causes = causes(proof, &finding);
         let is_new = match finding.priority {
             Priority::Consequence => digest.full.is_empty() && printed.is_empty(),
             Priority::Refutation
@@ -52,7 +53,7 @@ pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
         };
         if show_all || is_new {
             seen.extend(causes);
-            digest.full.push(finding.flatten(request).diagnostic);
+            digest.full.push(finding.flattened(show_all));
         } else if !digest.full.iter().any(|shown| shown.message == finding.diagnostic.message) {
             digest.n_others += 1;
         }
@@ -62,17 +63,18 @@ pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
 
 /// The causes of a finding: the action and conjunct of an obligation, or otherwise the spans of its secondary
 /// labels.
-fn causes(run: &Run, finding: &Finding) -> Vec<Span> {
-    let (Some(idx), Some(decomposition)) = (finding.obligation, &run.front.decomposition) else {
+fn causes(proof: &Proof, finding: &Finding) -> Vec<Span> {
+    let Some(number) = finding.obligation else {
         return finding.diagnostic.secondary.iter().map(|label| label.span).collect();
     };
-    let obligation = &decomposition.tree.obligations[idx];
+    // A vacuity check has no such cause.
+    let Some(obligation) = proof.obligations.get(&number) else { return Vec::new() };
     match finding.priority {
         Priority::Other => Vec::new(),
-        Priority::Refutation
-        | Priority::OutsideModel
-        | Priority::Counterexample
-        | Priority::Undecided
-        | Priority::Consequence => obligation.action.into_iter().chain([obligation.span]).collect(),
+        // Each false conjunct has its trace, even if one action falsifies several.
+        Priority::Refutation => vec![obligation.span],
+        Priority::OutsideModel | Priority::Counterexample | Priority::Undecided | Priority::Consequence => {
+            obligation.action.into_iter().chain([obligation.span]).collect()
+        }
     }
 }

@@ -3,41 +3,35 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Run;
-use engine::search::{INFERENCE, OPEN_STEPS};
-use engine::verdict::TheoremStatus;
 use indexmap::IndexMap;
 use lang::diag::{Diagnostic, Severity};
 use lang::pluscal::Origins;
 use lang::source::SourceMap;
-
-use crate::Request;
-use crate::findings::{Finding, Priority, detailed_findings};
+use verdict::Verdict;
+use verdict::finding::{Finding, Priority};
+use verdict::record::{NoteKind, Proof};
+use verdict::wording::{counted, severity_name};
 
 /// The most lines that explain why a formula is false.
 const MAX_EVALUATION: usize = 3;
 
 /// Whether a run gets this report.
-pub(crate) fn applies(run: &Run, request: &Request) -> bool {
-    let has_failed = |status: &TheoremStatus| {
-        matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::NoProof | TheoremStatus::Blocked { .. })
-    };
-    let is_open =
-        run.proof.iter().flat_map(|proof| &proof.verdicts.theorems).any(|it| has_failed(&it.status));
-    is_open && request.options.may_infer && run.model.as_ref().is_some_and(|outcome| !outcome.is_violated())
+pub(crate) fn applies(verdict: &Verdict) -> bool {
+    verdict.proof.as_ref().is_some_and(|it| it.may_infer && it.theorems.iter().any(|it| it.status.is_open()))
+        && verdict.model.as_ref().is_some_and(|model| !model.is_violated())
 }
 
 /// Writes the most important finding, a line for each other kind of problem, and the end of inference. Returns
-/// that finding.
-pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Finding> {
-    let mut findings = detailed_findings(run, request);
+/// the next step.
+pub(crate) fn write(out: &mut String, verdict: &Verdict, proof: &Proof) -> Option<String> {
+    let mut findings = verdict.findings.clone();
     // A failed obligation says more than the remark that a theorem has no proof.
     findings.sort_by_key(|it| {
         (it.diagnostic.severity != Severity::Error, it.priority, it.diagnostic.code.0 == "not-honored")
     });
     let first = (!findings.is_empty()).then(|| findings.remove(0));
     if let Some(first) = &first {
-        write_finding(out, &run.front.sources, first);
+        write_finding(out, &verdict.sources, first);
     }
 
     let is_of_model = |it: &Finding| it.obligation.is_none() && it.priority != Priority::Consequence;
@@ -45,16 +39,16 @@ pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Fi
         findings.extract_if(.., |it| is_of_model(it)).map(|it| it.diagnostic).collect();
     write_headlines(out, &of_model);
     if !findings.is_empty() {
-        let _ = writeln!(out, "`-v` shows {}", engine::wording::counted(findings.len(), "more finding"));
+        let _ = writeln!(out, "`-v` shows {}", counted(findings.len(), "more finding"));
     }
 
-    let mut notes = run.front.decomposition.iter().flat_map(|it| &it.tree.notes);
-    out.extend(notes.clone().filter(|note| note.starts_with(INFERENCE)).map(|note| format!("{note}\n")));
+    let notes = |kind| proof.notes.iter().filter(move |note| note.kind == kind).map(|note| &note.text);
+    out.extend(notes(NoteKind::Inference).map(|note| format!("{note}\n")));
     // Each family of models has a list of open steps, and the first is that of the configured one.
-    if let Some(steps) = notes.find_map(|note| note.strip_prefix(OPEN_STEPS)) {
+    if let Some((_, steps)) = notes(NoteKind::OpenSteps).find_map(|note| note.split_once(':')) {
         write_first_open_step(out, steps);
     }
-    first
+    first?.next_step
 }
 
 /// Writes the first step at which the kernel's search has stopped, and the number of the others. Each has a line.
@@ -84,7 +78,7 @@ pub(crate) fn write_headlines(out: &mut String, diagnostics: &[Diagnostic]) {
 
 /// Writes the first line of a diagnostic without its end, and its help if that is all that a reader needs.
 fn write_headline(out: &mut String, diagnostic: &Diagnostic) {
-    let severity = crate::findings::severity_name(diagnostic.severity);
+    let severity = severity_name(diagnostic.severity);
     let _ = write!(out, "{severity}[{}]: {}", diagnostic.code.0, diagnostic.message);
     out.extend(
         diagnostic.help.iter().filter(|_| diagnostic.code.0 == "outside-model").flat_map(|help| ["; ", help]),

@@ -1,18 +1,13 @@
 //! The table that ends a run on a folder: a row for each model, and a last line with their numbers.
 
 use std::fmt::Write as _;
+use std::path::Path;
 
-use engine::driver::{Run, exit};
-use engine::exit::ExitStatus;
-use engine::folder::Skipped;
-use engine::verdict::TheoremStatus;
-use engine::wording::counted;
 use indexmap::IndexMap;
-
-use crate::caveats;
-use crate::counterexample::cut;
-use crate::model::proved_suffix;
-use crate::text::verdict_line;
+use verdict::Verdict;
+use verdict::exit::ExitStatus;
+use verdict::model::ModelEnd;
+use verdict::wording::{counted, cut};
 
 /// The most characters of the last column of a failure, whose report precedes the table.
 const MAX_DETAIL: usize = 100;
@@ -35,10 +30,11 @@ pub struct Row {
 
 impl Row {
     /// The row of a run. `is_expected` says that it has found the violation that its configuration expects.
-    pub fn of(name: String, run: &Run, is_expected: bool) -> Self {
-        let status = exit(run);
+    pub fn of(name: String, verdict: &Verdict, is_expected: bool) -> Self {
+        let status = verdict.status();
         let result = match status {
             _ if is_expected => "violated as expected",
+            ExitStatus::Proved if verdict.has_searched() => "checked",
             ExitStatus::Proved => "proved",
             ExitStatus::Refuted => "violated",
             ExitStatus::Vacuous => "vacuous",
@@ -46,35 +42,30 @@ impl Row {
             ExitStatus::Undecided | ExitStatus::Regressed => "not proved",
             ExitStatus::Usage | ExitStatus::Internal => "error",
         };
-
-        let line = verdict_line(run, status);
+        let line = verdict.line();
         let detail = match line.split_once("; ").filter(|_| status == ExitStatus::Undecided) {
             _ if status == ExitStatus::Proved => {
-                (proved_suffix(run) + &caveats::suffix(run, status)).trim_start_matches([' ', ';']).to_owned()
+                let suffix = verdict.for_family(String::new()).and(verdict.clauses(true));
+                suffix.sentence().trim_start_matches([' ', ';']).to_owned()
             }
             Some((_, rest)) => cut(rest, MAX_DETAIL),
             None => cut(line.split_once(": ").map_or(&*line, |(_, rest)| rest), MAX_DETAIL),
         };
-        let proved = run.proof.as_ref().map(|_| {
-            let theorems = crate::rows::own_theorems(run);
-            let n_proved = theorems.iter().filter(|(_, it)| it.status == TheoremStatus::Proved).count();
-            format!("{n_proved} of {}", theorems.len())
-        });
+        let theorems = verdict.own_theorems();
+        let n_proved = theorems.iter().filter(|it| verdict.counts(it)).count();
 
         // A model with nothing to prove has passed if all of its states are checked.
-        let is_checked = run
-            .model
-            .as_ref()
-            .is_some_and(|it| it.check.end == engine::model::CheckEnd::Complete && it.check.n_states > 0);
+        let is_checked =
+            verdict.model.as_ref().is_some_and(|it| it.end == ModelEnd::Complete && it.n_states > 0);
         let has_passed = is_expected || (status == ExitStatus::NothingSelected && is_checked);
         Self {
             name,
             result,
-            states: run.model.as_ref().map_or_default(|it| it.check.n_states.to_string()),
-            proved: proved.unwrap_or_default(),
-            detail: run.front.unnamed.describe(&detail),
-            has_warnings: !caveats::warnings(run).is_empty(),
-            has_checks_not_run: !caveats::checks_not_run(run).is_empty(),
+            states: verdict.model.as_ref().map_or_default(|it| it.n_states.to_string()),
+            proved: verdict.proof.as_ref().map_or_default(|_| format!("{n_proved} of {}", theorems.len())),
+            detail: verdict.unnamed.describe(&detail),
+            has_warnings: !verdict.warnings().is_empty(),
+            has_checks_not_run: verdict.caveats.has_checks_not_run,
             status: if has_passed { ExitStatus::Proved } else { status },
         }
     }
@@ -121,13 +112,9 @@ pub fn render_table(rows: &[Row]) -> String {
     out
 }
 
-/// A line for each file or folder that got no run.
-pub fn render_skipped(skipped: &[Skipped]) -> String {
-    let mut out = String::new();
-    for Skipped { path, reason } in skipped {
-        let _ = writeln!(out, "skipped: `{}`: {reason}", path.trim_prefix(".").display());
-    }
-    out
+/// The line for a file or folder that got no run.
+pub fn render_skipped(path: &Path, reason: &str) -> String {
+    format!("skipped: `{}`: {reason}\n", path.trim_prefix(".").display())
 }
 
 /// The last line.

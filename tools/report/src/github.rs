@@ -6,31 +6,30 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Run;
-use engine::exit::ExitStatus;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::SourceMap;
+use verdict::exit::ExitStatus;
+use verdict::finding::Finding;
+use verdict::{Verdict, ranked_findings};
 
-use super::findings::{Finding, ranked_findings, run_level_problems};
-use super::location::{Columns, source_range};
-use super::{Request, exit_status};
+use crate::location::{Columns, source_range};
 
-/// Renders the annotations of all runs.
-pub fn render(runs: &[Run], request: &Request) -> String {
+/// Renders the annotations of all modules.
+pub fn render(verdicts: &[Verdict], show_all: bool) -> String {
     let mut out = String::new();
-    for run in runs {
-        let file = escape_message(&run.front.file.display().to_string());
+    for verdict in verdicts {
+        let file = escape_message(&verdict.file.display().to_string());
         // Some unsuccessful runs, such as those that select nothing, have no source location to annotate.
-        let is_bad = exit_status(run, request) != ExitStatus::Proved;
-        for remark in run.proof.iter().flat_map(run_level_problems).filter(|_| is_bad) {
-            let _ = writeln!(out, "::error title=paxprove::{file}: {}", escape_message(&remark));
+        let is_bad = verdict.status() != ExitStatus::Proved;
+        for remark in verdict.problems().iter().filter(|_| is_bad) {
+            let _ = writeln!(out, "::error title=paxprove::{file}: {}", escape_message(remark));
         }
-        for mark in crate::kernel::marks(run).iter().filter(|mark| mark.confirmed) {
+        for mark in crate::kernel::marks(verdict).iter().filter(|mark| mark.confirmed) {
             let _ = writeln!(out, "::debug::{file}: the kernel confirms `{}`", escape_message(mark.theorem));
         }
     }
-    for (run, finding) in ranked_findings(runs, request) {
-        let _ = writeln!(out, "{}", annotation(&run.front.sources, &finding));
+    for (verdict, finding) in ranked_findings(verdicts, show_all) {
+        let _ = writeln!(out, "{}", annotation(&verdict.sources, &finding));
     }
     out
 }

@@ -3,60 +3,51 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Run;
+use verdict::wording::{format_resource_units, format_seconds};
+use verdict::{Verdict, ranked_findings};
 
-use super::findings::ranked_findings;
-use super::short::format_diagnostic;
-use super::text::{format_resource_units, format_seconds, verdict_line};
-use super::totals::Totals;
-use super::{Request, exit_status};
+use crate::diagnostics::format_diagnostic;
 
-/// Renders the summary of all runs.
-pub fn render(runs: &[Run], request: &Request) -> String {
+/// Renders the summary of all modules.
+pub fn render(verdicts: &[Verdict], show_all: bool) -> String {
     let mut out = "### paxprove\n\n".to_owned();
     out.push_str("| Module | Verdict | Obligations | Proved by | Cost | Time | Costliest |\n");
     out.push_str("| --- | --- | ---: | --- | ---: | ---: | --- |\n");
-    for run in runs {
-        let cells = cells(run, request).map(|cell| escape_cell(&cell));
+    for verdict in verdicts {
+        let cells = cells(verdict).map(|cell| escape_cell(&cell));
         let _ = writeln!(out, "| {} |", cells.join(" | "));
     }
-    let found = ranked_findings(runs, request);
+    let found = ranked_findings(verdicts, show_all);
     if !found.is_empty() {
         out.push_str("\nFindings, most important first:\n\n");
     }
-    for (run, finding) in found {
-        let _ = writeln!(out, "- {}", code_span(&format_diagnostic(&run.front.sources, &finding.diagnostic)));
+    for (verdict, finding) in found {
+        let _ = writeln!(out, "- {}", code_span(&format_diagnostic(&verdict.sources, &finding.diagnostic)));
     }
     // The next step's summary is appended to the same file.
     out.push('\n');
     out
 }
 
-fn cells(run: &Run, request: &Request) -> [String; 7] {
-    let module = escape_markup(&run.front.ast.name.text);
-    let time = format_seconds(run.front.times.total());
+fn cells(verdict: &Verdict) -> [String; 7] {
+    let module = escape_markup(&verdict.name);
+    let time = format_seconds(verdict.times.total());
     let none = String::new;
-    let verdict = if request.is_check && !run.front.has_errors() {
+    let line = if verdict.policy().is_check && verdict.n_errors() == 0 {
         "no errors; nothing was proved".to_owned()
     } else {
-        escape_markup(&verdict_line(run, exit_status(run, request)))
+        escape_markup(&verdict.line())
     };
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
-        return [module, verdict, none(), none(), none(), time, none()];
-    };
-    let totals = Totals::of(proof);
-    let n_needed = totals.needed.len();
-    let costliest = totals.costliest(proof).first().map_or_else(none, |idx| {
-        format!(
-            "{} [{}]",
-            code_span(&decomposition.tree.obligations[*idx].id),
-            format_resource_units(proof.attempts[idx].rlimit)
-        )
-    });
-    let obligations = format!("{} of {n_needed} proved", totals.n_proved());
+    let Some(proof) = &verdict.proof else { return [module, line, none(), none(), none(), time, none()] };
+
+    let totals = &proof.totals;
+    let costliest = totals.costliest.first().map(|number| &proof.obligations[number]);
+    let costliest = costliest
+        .map_or_default(|it| format!("{} [{}]", code_span(&it.id), format_resource_units(it.cost.rlimit)));
+    let obligations = format!("{} of {} proved", totals.n_proved(), totals.n_needed);
     [
         module,
-        verdict,
+        line,
         obligations,
         totals.format_methods(),
         format_resource_units(totals.rlimit),

@@ -6,26 +6,42 @@
 
 use std::time::Duration;
 
-use engine::driver::Run;
-use engine::exit::ExitStatus;
-use engine::identity;
-use engine::resources::PeakMemory;
-use engine::verdict::TheoremStatus;
 use indexmap::IndexMap;
 use lang::diag::Diagnostic;
 use lang::source::SourceMap;
 use schemars::JsonSchema;
 use serde::Serialize;
+use verdict::exit::ExitStatus;
+use verdict::wording::severity_name;
+use verdict::{Verdict, combined_status};
 
-use super::assumptions::AssumedSort;
-use super::findings::{proof_diagnostics, severity_name};
-use super::{Request, combined_exit_status, schema_enums};
+pub use self::model::Model;
+use self::steps::Step;
+use crate::schema_enums;
 
 mod checks;
 mod collect;
+mod model;
+mod steps;
 
 /// The version of the JSON format. It changes whenever an existing reader would misread a new report.
 pub const SCHEMA_VERSION: u32 = 1;
+
+/// What a report says about the program and its options.
+pub struct Header<'a> {
+    /// The version of the program.
+    pub version: &'static str,
+    /// That of the solver.
+    pub solver_version: String,
+    /// The globs of `--only`.
+    pub only: &'a [String],
+    /// The limits of the solver.
+    pub limits: Limits,
+    /// The peak memory so far.
+    pub memory: Memory,
+    /// Whether counterexamples are shown with all variables.
+    pub show_all: bool,
+}
 
 /// The results for all input files.
 #[derive(Serialize, JsonSchema)]
@@ -71,22 +87,25 @@ struct Selected<'a> {
 }
 
 /// The solver's limits.
-#[derive(Serialize, JsonSchema)]
-struct Limits {
+#[derive(Clone, Copy, Serialize, JsonSchema)]
+pub struct Limits {
     /// The maximum budget of a stage, in Z3's resource units; null for the default.
-    rlimit: Option<u32>,
-    timeout_s: u32,
-    memory_mb: u32,
-    seed: u32,
+    pub rlimit: Option<u32>,
+    #[expect(missing_docs, reason = "a comment would change the schema")]
+    pub timeout_s: u32,
+    #[expect(missing_docs, reason = "a comment would change the schema")]
+    pub memory_mb: u32,
+    #[expect(missing_docs, reason = "a comment would change the schema")]
+    pub seed: u32,
 }
 
 /// Peak memory use in kilobytes, if the operating system reports it.
 #[derive(Clone, Copy, Serialize, JsonSchema)]
 pub struct Memory {
     /// The peak of the main process.
-    process: Option<u64>,
+    pub process: Option<u64>,
     /// The largest peak of any solver process that has exited.
-    worker: Option<u64>,
+    pub worker: Option<u64>,
 }
 
 /// The results for one file.
@@ -127,7 +146,7 @@ pub struct ModuleHead<'a> {
 pub struct ModuleRest<'a> {
     /// The model of the module's TLC configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
-    model: Option<super::model::Model<'a>>,
+    model: Option<Model<'a>>,
     /// The side checks of the theorems.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(default)]
@@ -152,8 +171,19 @@ pub struct ModuleRest<'a> {
     /// The leaves of the written proofs that were checked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(default)]
-    steps: Vec<crate::steps::Step<'a>>,
+    steps: Vec<Step<'a>>,
     wall_ms: Wall,
+}
+
+/// An implicit assumption: one that paxprove adds, and the module does not state.
+#[derive(Serialize, JsonSchema)]
+pub struct AssumedSort<'a> {
+    /// The constant, or the variable in the states that a lemma mentions.
+    name: &'a str,
+    /// As it would be written in TLA+: `N \in Int`.
+    statement: &'a str,
+    /// The theorems that need it.
+    theorems: Vec<&'a str>,
 }
 
 /// The result of `--recheck`.
@@ -211,7 +241,7 @@ pub struct Theorem<'a> {
     scope: Option<&'static str>,
     /// The family of its proof, if that is wider than the module's `model`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    model: Option<crate::model::Model<'a>>,
+    model: Option<Model<'a>>,
     /// Whether the kernel has confirmed the proof.
     #[schemars(default)]
     confirmed: bool,
@@ -347,47 +377,36 @@ struct Wall {
 }
 
 /// Renders the report of all runs.
-pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json::Result<String> {
-    with_modules(runs, request, |modules| {
-        let summary = summary(runs, request, &modules);
-        let report = Report { summary, modules, peak_memory_kb: memory.into() };
+pub fn render(verdicts: &[Verdict], header: &Header<'_>) -> serde_json::Result<String> {
+    with_modules(verdicts, header.show_all, |modules| {
+        let summary = summary(verdicts, header, &modules);
+        let report = Report { summary, modules, peak_memory_kb: header.memory };
         Ok(serde_json::to_string_pretty(&report)? + "\n")
     })
 }
 
 /// Builds the per-file results and passes them to `write`. They borrow from findings that live only during
 /// the call.
-pub fn with_modules<T>(runs: &[Run], request: &Request, write: impl FnOnce(Vec<Module<'_>>) -> T) -> T {
-    let found: Vec<Vec<Diagnostic>> = runs.iter().map(|run| proof_diagnostics(run, request)).collect();
-    write(runs.iter().zip(&found).map(|(run, found)| collect::module(run, found, request)).collect())
+pub fn with_modules<T>(verdicts: &[Verdict], show_all: bool, write: impl FnOnce(Vec<Module<'_>>) -> T) -> T {
+    let found: Vec<Vec<Diagnostic>> = verdicts.iter().map(|it| it.proof_diagnostics(show_all)).collect();
+    write(verdicts.iter().zip(&found).map(|(verdict, found)| collect::module(verdict, found)).collect())
 }
 
 /// Builds the settings and overall result of the report.
-pub fn summary<'a>(runs: &[Run], request: &'a Request, modules: &[Module<'_>]) -> Summary<'a> {
-    let status = combined_exit_status(runs, request);
+pub fn summary<'a>(verdicts: &[Verdict], header: &Header<'a>, modules: &[Module<'_>]) -> Summary<'a> {
+    let status = combined_status(verdicts);
     Summary {
         schema_version: SCHEMA_VERSION,
-        tool: Identity { name: "paxprove", version: identity::VERSION.to_owned() },
-        solver: Identity { name: "Z3", version: identity::z3_version() },
+        tool: Identity { name: "paxprove", version: header.version.to_owned() },
+        solver: Identity { name: "Z3", version: header.solver_version.clone() },
         selected: Selected {
-            files: runs.iter().map(|run| run.front.file.display().to_string()).collect(),
-            only: &request.only,
+            files: verdicts.iter().map(|it| it.file.display().to_string()).collect(),
+            only: header.only,
         },
-        limits: Limits {
-            rlimit: request.options.rlimit,
-            timeout_s: request.options.timeout,
-            memory_mb: request.options.memory,
-            seed: request.options.seed,
-        },
+        limits: header.limits,
         complete: modules.iter().all(|module| module.head.complete),
         verified: status == ExitStatus::Proved && modules.iter().all(|module| module.head.verified),
         exit_code: status.code(),
-    }
-}
-
-impl From<PeakMemory> for Memory {
-    fn from(memory: PeakMemory) -> Self {
-        Self { process: memory.process_kb, worker: memory.worker_kb }
     }
 }
 
@@ -403,21 +422,6 @@ pub fn message<'a>(sources: &'a SourceMap, diagnostic: &'a Diagnostic) -> Messag
         text: &diagnostic.message,
         notes: &diagnostic.notes,
         help: diagnostic.help.as_deref(),
-    }
-}
-
-/// The JSON name of a theorem's status.
-pub fn status_name(status: &TheoremStatus) -> &'static str {
-    match status {
-        TheoremStatus::Proved => "proved",
-        TheoremStatus::Partial => "partial",
-        TheoremStatus::Refuted(_) => "refuted",
-        TheoremStatus::NotProved(_) => "failed",
-        TheoremStatus::NoProof => "no-proof",
-        TheoremStatus::Blocked { .. } => "blocked",
-        TheoremStatus::Assumed => "assumed",
-        TheoremStatus::Vacuous => "vacuous",
-        TheoremStatus::NotSelected => "not-selected",
     }
 }
 

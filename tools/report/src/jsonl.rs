@@ -3,14 +3,12 @@
 //!
 //! Invariant: each line is an object of the JSON report, unchanged except for the added `type` and `module`.
 
-use engine::driver::Run;
-use engine::resources::PeakMemory;
 use schemars::JsonSchema;
 use serde::Serialize;
+use verdict::Verdict;
 
-use super::Request;
-use super::json::{
-    Memory, Message, Module, ModuleHead, ModuleRest, Obligation, Summary, Theorem, Vacuity, summary,
+use crate::json::{
+    Header, Memory, Message, Module, ModuleHead, ModuleRest, Obligation, Summary, Theorem, Vacuity, summary,
     with_modules,
 };
 
@@ -61,9 +59,9 @@ pub struct Last<'a> {
     peak_memory_kb: Memory,
 }
 
-/// Renders the report of all runs.
-pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json::Result<String> {
-    with_modules(runs, request, |modules| {
+/// Renders the report of all modules.
+pub fn render(verdicts: &[Verdict], header: &Header<'_>) -> serde_json::Result<String> {
+    with_modules(verdicts, header.show_all, |modules| {
         let mut out = String::new();
         let mut write = |line: &Line<'_>| {
             out.push_str(&serde_json::to_string(line)?);
@@ -75,8 +73,8 @@ pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json
                 write(&line)?;
             }
         }
-        let summary = summary(runs, request, &modules);
-        write(&Line::Summary(Last { summary, peak_memory_kb: memory.into() }))?;
+        let summary = summary(verdicts, header, &modules);
+        write(&Line::Summary(Last { summary, peak_memory_kb: header.memory }))?;
         Ok(out)
     })
 }

@@ -6,25 +6,20 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use engine::assumptions::{added_assumptions, declaration};
-use engine::driver::needed;
-use engine::driver::{Proof, Run};
-use engine::exit::ExitStatus;
-use engine::verdict::{ObligationVerdict, VacuityVerdict};
 use lang::diag::{Diagnostic, Severity};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
-use vcgen::decompose::Decomposition;
-use vcgen::obligation::{ObligationIdx, ObligationKind};
+use verdict::Verdict;
+use verdict::exit::ExitStatus;
+use verdict::finding::Finding;
+use verdict::obligation::{Outcome, VacuityVerdict};
+use verdict::record::Proof;
 
-use super::findings::{self, Finding, run_level_problems};
-use super::location::{Columns, source_range};
-use super::text::verdict_line;
-use super::{Request, describe_verdict, exit_status};
+use crate::location::{Columns, source_range};
 
-/// Renders the report of all runs.
-pub fn render(runs: &[Run], request: &Request) -> Result<String> {
+/// Renders the report of all modules.
+pub fn render(verdicts: &[Verdict], show_all: bool) -> Result<String> {
     let mut report = quick_junit::Report::new("paxprove");
-    report.add_test_suites(runs.iter().map(|run| suite(run, request)));
+    report.add_test_suites(verdicts.iter().map(|verdict| suite(verdict, show_all)));
     let text = report.to_string().context("cannot write the results as XML")?;
     // The schema that CI servers use allows `skipped` on each suite, but not on the root element.
     Ok(text.replacen(&format!(" skipped=\"{}\"", n_skipped(&report)), "", 1))
@@ -35,33 +30,33 @@ fn n_skipped(report: &quick_junit::Report) -> usize {
     cases.filter(|case| matches!(case.status, TestCaseStatus::Skipped { .. })).count()
 }
 
-fn suite(run: &Run, request: &Request) -> TestSuite {
-    let mut suite = TestSuite::new(run.front.ast.name.text.as_str());
-    suite.add_property(("file", run.front.file.display().to_string().as_str()));
-    if let Some(outcome) = &run.model {
-        suite.add_property(("configuration", outcome.configuration.as_str()));
-        suite.add_property(("model", outcome.check.summary().as_str()));
-        suite.add_property(("family", crate::model::family_text(run).as_str()));
+fn suite(verdict: &Verdict, show_all: bool) -> TestSuite {
+    let mut suite = TestSuite::new(verdict.name.as_str());
+    suite.add_property(("file", verdict.file.display().to_string().as_str()));
+    if let Some(model) = &verdict.model {
+        suite.add_property(("configuration", model.configuration.as_str()));
+        suite.add_property(("model", model.summary.as_str()));
+        suite.add_property(("family", verdict.family.text().as_str()));
     }
-    if !request.is_check {
-        suite.add_property(("verdict", verdict_line(run, exit_status(run, request)).as_str()));
+    if !verdict.policy().is_check {
+        suite.add_property(("verdict", verdict.line().as_str()));
     }
-    for assumption in added_assumptions(run) {
-        suite.add_property(("added-assumption", declaration(assumption).as_str()));
+    for added in &verdict.added {
+        suite.add_property(("added-assumption", added.declaration.as_str()));
     }
-    for mark in crate::kernel::marks(run) {
+    for mark in crate::kernel::marks(verdict) {
         suite.add_property((if mark.confirmed { "confirmed" } else { "not-confirmed" }, mark.theorem));
     }
-    let findings = findings::all_findings(run, request);
-    if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
-        suite.add_test_cases(obligations(run, proof, decomposition, &findings));
-        suite.add_test_cases(vacuity(run, proof, decomposition, &findings));
+    let findings = verdict.all_findings(show_all);
+    if let Some(proof) = &verdict.proof {
+        suite.add_test_cases(obligations(verdict, proof, &findings));
+        suite.add_test_cases(vacuity(verdict, proof, &findings));
     }
-    suite.add_test_cases(remaining_cases(run, &findings));
+    suite.add_test_cases(remaining_cases(verdict, &findings));
     let is_bad = |case: &TestCase| matches!(case.status, TestCaseStatus::NonSuccess { .. });
-    let status = exit_status(run, request);
+    let status = verdict.status();
     if status != ExitStatus::Proved && !suite.test_cases.iter().any(is_bad) {
-        let text = verdict_line(run, status);
+        let text = verdict.line();
         suite.add_test_case(case(
             "run",
             "verdict",
@@ -69,85 +64,59 @@ fn suite(run: &Run, request: &Request) -> TestSuite {
             Duration::ZERO,
         ));
     }
-    suite.set_time(run.front.times.total());
+    suite.set_time(verdict.times.total());
     suite
 }
 
 /// A test case for each obligation that was attempted.
-fn obligations(
-    run: &Run,
-    proof: &Proof,
-    decomposition: &Decomposition,
-    findings: &[Finding],
-) -> Vec<TestCase> {
-    let needed = needed(proof);
+fn obligations(verdict: &Verdict, proof: &Proof, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
-    for (obligation_idx, attempt) in &proof.attempts {
-        let obligation = &decomposition.tree.obligations[*obligation_idx];
-        if obligation.kind == ObligationKind::Vacuity {
-            continue;
-        }
-        let verdict = &proof.verdicts.obligations[obligation_idx];
-        let (word, detail) = describe_verdict(verdict);
-        let status = match (verdict, needed.contains(obligation_idx)) {
-            (ObligationVerdict::Proved(_), _) => TestCaseStatus::success(),
+    for (number, obligation) in &proof.obligations {
+        let word = obligation.outcome.name();
+        let status = match obligation.outcome {
+            Outcome::Proved => TestCaseStatus::success(),
             // An unproved obligation of another proof rule or an unused helper lemma does not affect the
             // theorem.
-            (_, false) => {
+            _ if !obligation.is_needed => {
                 let mut skipped = TestCaseStatus::skipped();
                 skipped.set_message(format!("{word}, and not needed"));
                 skipped
             }
-            (ObligationVerdict::Refuted(_), true) => non_success(NonSuccessKind::Failure, word, word),
-            (
-                ObligationVerdict::Blocked { .. }
-                | ObligationVerdict::PossibleCounterexample(_)
-                | ObligationVerdict::Undecided(_)
-                | ObligationVerdict::Failed(_),
-                true,
-            ) => non_success(NonSuccessKind::Error, word, &detail.unwrap_or_default()),
+            Outcome::Refuted { .. } => non_success(NonSuccessKind::Failure, word, word),
+            Outcome::Blocked | Outcome::PossibleCounterexample | Outcome::Undecided(_) | Outcome::Failed => {
+                non_success(NonSuccessKind::Error, word, obligation.detail.as_deref().unwrap_or_default())
+            }
         };
-        let theorem = theorem_of(proof, decomposition, *obligation_idx);
-        let status = attach_finding(run, status, finding_for(findings, *obligation_idx));
-        cases.push(case(theorem, &obligation.id, status, attempt.time));
+        let status = attach_finding(verdict, status, finding_for(findings, *number));
+        cases.push(case(theorem_of(proof, *number), &obligation.id, status, obligation.cost.time));
     }
     cases
 }
 
 /// A test case for each selected vacuity check.
-fn vacuity(run: &Run, proof: &Proof, decomposition: &Decomposition, findings: &[Finding]) -> Vec<TestCase> {
+fn vacuity(verdict: &Verdict, proof: &Proof, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
-    for (check_idx, (check, verdict)) in
-        decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity).enumerate()
-    {
-        let status = match verdict {
+    for check in &proof.vacuity {
+        let status = match &check.verdict {
             VacuityVerdict::NotSelected => continue,
-            VacuityVerdict::Contradictory { .. } if proof.verdicts.allowed_checks.contains(&check_idx) => {
-                TestCaseStatus::success()
-            }
+            VacuityVerdict::Contradictory { .. } if check.is_allowed => TestCaseStatus::success(),
             VacuityVerdict::NoneFound => TestCaseStatus::success(),
             VacuityVerdict::Contradictory { core } => {
                 non_success(NonSuccessKind::Failure, "contradictory", &core.join(", "))
             }
             VacuityVerdict::NotChecked(why) => non_success(NonSuccessKind::Error, "not-checked", why),
         };
-        let time = proof.attempts.get(&check.obligation).map_or(Duration::ZERO, |attempt| attempt.time);
-        let id = &decomposition.tree.obligations[check.obligation].id;
-        cases.push(case(
-            "vacuity",
-            id,
-            attach_finding(run, status, finding_for(findings, check.obligation)),
-            time,
-        ));
+        let status = attach_finding(verdict, status, finding_for(findings, check.number));
+        cases.push(case("vacuity", &check.id, status, check.cost.time));
     }
     cases
 }
 
 /// A test case for each remaining error, and a passing one if the module parses and type checks.
-fn remaining_cases(run: &Run, findings: &[Finding]) -> Vec<TestCase> {
+fn remaining_cases(verdict: &Verdict, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
     let is_error = |finding: &&Finding| finding.diagnostic.severity == Severity::Error;
-    if !run.front.has_errors() {
+    if verdict.n_errors() == 0 {
         cases.push(case("module", "syntax, names and sorts", TestCaseStatus::success(), Duration::ZERO));
     }
     let is_assumed = |finding: &&Finding| finding.diagnostic.code.0 == "assumed";
@@ -155,16 +124,16 @@ fn remaining_cases(run: &Run, findings: &[Finding]) -> Vec<TestCase> {
     for finding in others.filter(|finding| is_error(finding) || is_assumed(finding)) {
         let code = finding.diagnostic.code.0;
         let status = non_success(NonSuccessKind::Error, code, &finding.diagnostic.message);
-        let group = if run.front.has_errors() { "module" } else { "theorem" };
-        cases.push(case(group, &finding.subject, attach_finding(run, status, Some(finding)), Duration::ZERO));
-    }
-    for remark in run.proof.iter().flat_map(run_level_problems) {
+        let group = if verdict.n_errors() > 0 { "module" } else { "theorem" };
         cases.push(case(
-            "run",
-            &remark,
-            non_success(NonSuccessKind::Error, "remark", &remark),
+            group,
+            &finding.subject,
+            attach_finding(verdict, status, Some(finding)),
             Duration::ZERO,
         ));
+    }
+    for remark in verdict.problems() {
+        cases.push(case("run", remark, non_success(NonSuccessKind::Error, "remark", remark), Duration::ZERO));
     }
     cases
 }
@@ -182,10 +151,14 @@ fn non_success(kind: NonSuccessKind, word: &str, message: &str) -> TestCaseStatu
 }
 
 /// Adds a finding's message, notes and help to an unsuccessful status.
-fn attach_finding(run: &Run, mut status: TestCaseStatus, finding: Option<&Finding>) -> TestCaseStatus {
+fn attach_finding(
+    verdict: &Verdict,
+    mut status: TestCaseStatus,
+    finding: Option<&Finding>,
+) -> TestCaseStatus {
     let Some(Finding { diagnostic, .. }) = finding else { return status };
     let Diagnostic { severity: _, code, message, primary, secondary: _, notes, help } = diagnostic;
-    let range = source_range(&run.front.sources, primary.span, Columns::Characters);
+    let range = source_range(&verdict.sources, primary.span, Columns::Characters);
     let mut lines =
         vec![format!("{}:{}:{}: {}: {message}", range.file, range.start.0, range.start.1, code.0)];
     lines.extend(notes.iter().cloned());
@@ -196,20 +169,15 @@ fn attach_finding(run: &Run, mut status: TestCaseStatus, finding: Option<&Findin
     status
 }
 
-fn finding_for(findings: &[Finding], obligation_idx: ObligationIdx) -> Option<&Finding> {
-    findings.iter().find(|finding| finding.obligation == Some(obligation_idx))
+fn finding_for(findings: &[Finding], number: usize) -> Option<&Finding> {
+    findings.iter().find(|finding| finding.obligation == Some(number))
 }
 
 /// The theorem that an obligation belongs to: the one whose name prefixes its id, or else one that uses it.
-fn theorem_of<'a>(proof: &Proof, decomposition: &'a Decomposition, obligation_idx: ObligationIdx) -> &'a str {
-    let tree = &decomposition.tree;
-    let id = &tree.obligations[obligation_idx].id;
+fn theorem_of(proof: &Proof, number: usize) -> &str {
+    let id = &proof.obligations[&number].id;
     let is_below = |name: &str| id.strip_prefix(name).is_some_and(|rest| rest.starts_with('.'));
-    let below = tree.theorems.iter().filter(|plan| is_below(&plan.name));
-    let users = || {
-        let theorems = tree.theorems.iter().zip(&proof.verdicts.theorems);
-        let mut users = theorems.filter(|(_, verdict)| verdict.tried.contains(&obligation_idx));
-        users.next().map(|(plan, _)| plan)
-    };
-    below.max_by_key(|plan| plan.name.len()).or_else(users).map_or("helper", |plan| plan.name.as_str())
+    let below = proof.theorems.iter().filter(|it| is_below(&it.name));
+    let user = || proof.theorems.iter().find(|it| it.tried.contains(&number));
+    below.max_by_key(|it| it.name.len()).or_else(user).map_or("helper", |it| it.name.as_str())
 }

@@ -1,32 +1,20 @@
 //! Renders the result of the kernel, the independent proof checker, for all output formats.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use engine::confirmation::Confirmation;
-use engine::driver::{Run, exit};
-use engine::exit::ExitStatus;
-use engine::verdict::TheoremStatus;
-use engine::wording::{listed, listed_up_to};
 use indexmap::IndexMap;
-use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
 use serde::Serialize;
+use verdict::Verdict;
+use verdict::confirmation::Confirmation;
+use verdict::exit::ExitStatus;
+use verdict::theorem::{Prover, TheoremStatus};
+use verdict::wording::{listed, listed_up_to};
 
 /// The most confirmed theorems that a line names.
 const MAX_NAMES: usize = 8;
 /// Longer premises are left to the certificate.
 const MAX_PREMISES_LENGTH: usize = 400;
-
-/// The kernel's result for a run, if it has one.
-pub fn of(run: &Run) -> Option<&Confirmation> {
-    run.proof.as_ref()?.kernel.as_ref()
-}
-
-/// Whether the kernel has confirmed the theorem with this name.
-pub fn is_confirmed(run: &Run, theorem: &str) -> bool {
-    of(run).is_some_and(|confirmation| confirmation.confirms(theorem))
-}
 
 /// A proved theorem, and whether the kernel has confirmed it.
 #[derive(Debug, Serialize)]
@@ -40,75 +28,18 @@ pub struct Mark<'a> {
 }
 
 /// A mark for each proved theorem.
-pub fn marks(run: &Run) -> Vec<Mark<'_>> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
-        return Vec::new();
-    };
-    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
-    let module = &run.front.ast.name.text;
+pub fn marks(verdict: &Verdict) -> Vec<Mark<'_>> {
+    let proved = verdict.theorems().iter().filter(|it| it.status == TheoremStatus::Proved);
     proved
-        .map(|(plan, _)| Mark { module, theorem: &plan.name, confirmed: is_confirmed(run, &plan.name) })
+        .map(|it| Mark { module: &verdict.name, theorem: &it.name, confirmed: verdict.is_confirmed(it) })
         .collect()
 }
 
-/// A diagnostic for each proved theorem that the kernel has tried in vain: a warning if confirmation is required,
-/// and otherwise a note.
-pub fn diagnostics(run: &Run) -> Vec<Diagnostic> {
-    let Some(confirmation) = of(run) else { return Vec::new() };
-    let severity = if confirmation.is_required { Severity::Warning } else { Severity::Note };
-    let mut found = Vec::new();
-    for theorem in &confirmation.theorems {
-        if let (Err(reason), Some(span)) = (&theorem.outcome, theorem.proved_at) {
-            let message = format!("the kernel does not confirm `{}`: {reason}", theorem.name);
-            let diagnostic =
-                Diagnostic::error(Code("not-confirmed"), message, span, "proved, but not confirmed").help(
-                    "state the types of the variables in the invariant, or split the proof with a lemma",
-                );
-            found.push(Diagnostic { severity, ..diagnostic });
-        }
-    }
-    found
-}
-
-/// The kernel's clause in a successful verdict line. A theorem is "confirmed" only if two provers agree on it.
-pub(crate) fn clause(run: &Run) -> Option<String> {
-    let confirmation = of(run)?;
-    let n_all = confirmation.theorems.len();
-    let n_accepted = n_all - confirmation.unconfirmed().len();
-    let n_alone = proved_alone(run).iter().filter(|name| confirmation.confirms(name)).count();
-    let n_confirmed = n_accepted - n_alone;
-
-    Some(if n_accepted == 0 {
-        "not confirmed by the kernel".to_owned()
-    } else if n_alone == n_all {
-        "proved by the kernel".to_owned()
-    } else if n_alone > 0 {
-        format!("the kernel proved {n_alone} and confirmed {n_confirmed} of {n_all}")
-    } else if n_confirmed < n_all {
-        format!("the kernel confirmed {n_confirmed} of {n_all}")
-    } else {
-        "confirmed by the kernel".to_owned()
-    })
-}
-
-/// The names of the theorems whose reported proofs are the kernel's own.
-fn proved_alone(run: &Run) -> BTreeSet<String> {
-    let mut names = run.kernel_theorems();
-    for wider in run.wider() {
-        names.retain(|name| !wider.theorems.contains(name));
-        names.extend(wider.run.kernel_theorems().intersection(&wider.theorems).cloned());
-    }
-    names
-}
-
 /// The result of the default run: the names of the theorems, unless the verdict line says that all are confirmed.
-pub fn brief_text(run: &Run, confirmation: &Confirmation) -> String {
-    let mut by_reason: IndexMap<&String, Vec<String>> = IndexMap::new();
-    for theorem in &confirmation.theorems {
-        if let Err(reason) = &theorem.outcome {
-            by_reason.entry(reason).or_default().push(theorem.name.clone());
-        }
+pub(crate) fn brief_text(verdict: &Verdict, confirmation: &Confirmation) -> String {
+    let mut by_reason: IndexMap<String, Vec<String>> = IndexMap::new();
+    for (theorem, reason) in verdict.refused() {
+        by_reason.entry(reason).or_default().push(theorem.name.clone());
     }
     let confirmed = |is_wanted: fn(&[String]) -> bool| -> Vec<String> {
         let theorems = confirmation.theorems.iter().filter(|it| it.outcome.as_deref().is_ok_and(is_wanted));
@@ -116,10 +47,11 @@ pub fn brief_text(run: &Run, confirmation: &Confirmation) -> String {
     };
 
     let mut out = String::new();
-    let is_said = by_reason.is_empty() && exit(run) == ExitStatus::Proved;
-    let alone = proved_alone(run);
+    let is_said = verdict.status() == ExitStatus::Proved;
+    let is_alone =
+        |name: &String| verdict.theorems().iter().any(|it| it.name == *name && it.prover == Prover::Kernel);
     let (proved, agreed): (Vec<String>, Vec<String>) =
-        confirmed(<[String]>::is_empty).into_iter().partition(|name| alone.contains(name));
+        confirmed(<[String]>::is_empty).into_iter().partition(is_alone);
     for (verb, names) in [("proved", proved), ("confirmed", agreed)] {
         if !names.is_empty() && !is_said {
             let _ = writeln!(out, "kernel: {verb} {}", listed_up_to(&names, MAX_NAMES));

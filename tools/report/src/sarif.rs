@@ -10,22 +10,21 @@ use std::path::Path;
 
 use lang::diag::{Diagnostic, Label};
 use lang::source::{SourceMap, Span};
+use project::stdlib;
 use sha2::{Digest as _, Sha256};
+use verdict::counterexample::CounterexampleText;
+use verdict::exit::ExitStatus;
+use verdict::finding::Finding;
+use verdict::wording::severity_name;
+use verdict::{Verdict, combined_status};
 
-use super::counterexample::CounterexampleText;
-use super::findings::{self, Finding, obligation_counterexample, run_level_problems, severity_name};
-use super::location::{Columns, source_range};
-use super::{Request, combined_exit_status};
-
-mod log;
-
-use engine::driver;
-use engine::exit::ExitStatus;
-use engine::{identity, stdlib};
-use log::{
+use self::log::{
     ArtifactLocation, CodeFlow, Driver, Help, Invocation, Location, Log, Message, Notification,
     PhysicalLocation, Region, Rule, Run, RunProperties, SarifResult, ThreadFlow, ThreadFlowLocation, Tool,
 };
+use crate::location::{Columns, source_range};
+
+mod log;
 
 /// The URL of the SARIF schema.
 const SCHEMA: &str = "https://json.schemastore.org/sarif-2.1.0.json";
@@ -35,34 +34,26 @@ const FINGERPRINT: &str = "paxproveFinding/v1";
 /// and line, and shows only one of several findings at the same conjunct.
 const LINE_HASH: &str = "primaryLocationLineHash";
 
-/// Renders the log of all runs.
-pub fn render(runs: &[driver::Run], request: &Request) -> serde_json::Result<String> {
-    let mut findings: Vec<Vec<Finding>> =
-        runs.iter().map(|run| findings::all_findings(run, request)).collect();
-    // Each result becomes an alert, so the kernel's default run only marks the theorems.
-    for (run, found) in runs.iter().zip(&mut findings) {
-        if crate::kernel::of(run).is_some_and(|it| !it.is_required) {
-            found.retain(|finding| finding.diagnostic.code.0 != "not-confirmed");
-        }
-    }
-
+/// Renders the log of all modules.
+pub fn render(verdicts: &[Verdict], version: &'static str, show_all: bool) -> serde_json::Result<String> {
+    let findings: Vec<Vec<Finding>> = verdicts.iter().map(|it| it.all_findings(show_all)).collect();
     let rules = rules();
     let mut seen = BTreeMap::new();
     let mut results = Vec::new();
-    for (run, found) in runs.iter().zip(&findings) {
+    for (verdict, found) in verdicts.iter().zip(&findings) {
         for finding in found {
-            results.push(result(run, finding, &rules, &mut seen));
+            results.push(result(verdict, finding, &rules, &mut seen));
         }
     }
     let log = Log {
         schema: SCHEMA,
         version: "2.1.0",
         runs: vec![Run {
-            tool: Tool { driver: Driver { name: "paxprove", version: identity::VERSION, rules } },
-            invocations: vec![invocation(runs, request)],
+            tool: Tool { driver: Driver { name: "paxprove", version, rules } },
+            invocations: vec![invocation(verdicts)],
             results,
             column_kind: "utf16CodeUnits",
-            properties: RunProperties { theorems: runs.iter().flat_map(crate::kernel::marks).collect() },
+            properties: RunProperties { theorems: verdicts.iter().flat_map(crate::kernel::marks).collect() },
         }],
     };
     Ok(serde_json::to_string_pretty(&log)? + "\n")
@@ -87,12 +78,11 @@ fn rules() -> Vec<Rule<'static>> {
     stdlib::error_codes().into_iter().filter_map(rule).collect()
 }
 
-fn invocation(runs: &[driver::Run], request: &Request) -> Invocation {
-    let status = combined_exit_status(runs, request);
-    let notes = runs.iter().flat_map(|run| {
-        let file = run.front.file.display();
-        run.proof.iter().flat_map(run_level_problems).map(move |remark| format!("{file}: {remark}"))
-    });
+fn invocation(verdicts: &[Verdict]) -> Invocation {
+    let status = combined_status(verdicts);
+    let notes = verdicts
+        .iter()
+        .flat_map(|it| it.problems().iter().map(|problem| format!("{}: {problem}", it.file.display())));
     let execution_successful = match status {
         ExitStatus::Proved
         | ExitStatus::NothingSelected
@@ -113,19 +103,19 @@ fn invocation(runs: &[driver::Run], request: &Request) -> Invocation {
 }
 
 fn result<'a>(
-    run: &driver::Run,
+    verdict: &Verdict,
     finding: &'a Finding,
     rules: &[Rule<'_>],
     seen: &mut BTreeMap<String, usize>,
 ) -> SarifResult<'a> {
     let Diagnostic { severity, code, message: _, primary, secondary, notes: _, help: _ } =
         &finding.diagnostic;
-    let sources = &run.front.sources;
+    let sources = &verdict.sources;
     let related = |(position, label): (usize, &Label)| {
         let message = (!label.message.is_empty()).then(|| label.message.clone().into());
         Location { id: Some(position + 1), message, ..location(sources, label.span) }
     };
-    let fingerprint = fingerprint(run, finding, seen);
+    let fingerprint = fingerprint(verdict, finding, seen);
     let hash = Sha256::digest(&fingerprint)
         .iter()
         .take(8)
@@ -138,7 +128,7 @@ fn result<'a>(
         locations: vec![location(sources, primary.span)],
         related_locations: secondary.iter().enumerate().map(related).collect(),
         partial_fingerprints: BTreeMap::from([(FINGERPRINT, fingerprint), (LINE_HASH, format!("{hash}:1"))]),
-        code_flows: code_flow(run, finding).into_iter().collect(),
+        code_flows: code_flow(verdict, finding).into_iter().collect(),
     }
 }
 
@@ -151,8 +141,8 @@ fn text(diagnostic: &Diagnostic) -> String {
 }
 
 /// An identifier for a finding that is stable when lines move. Duplicates are numbered.
-fn fingerprint(run: &driver::Run, finding: &Finding, seen: &mut BTreeMap<String, usize>) -> String {
-    let module = &run.front.ast.name.text;
+fn fingerprint(verdict: &Verdict, finding: &Finding, seen: &mut BTreeMap<String, usize>) -> String {
+    let module = &verdict.name;
     let mut fingerprint = format!("{module}/{}/{}", finding.diagnostic.code.0, finding.subject);
     let n_before = seen.entry(fingerprint.clone()).or_default();
     *n_before += 1;
@@ -175,15 +165,12 @@ fn location(sources: &SourceMap, span: Span) -> Location {
 }
 
 /// Converts a counterexample to a code flow: the state, the step with its changes, and the false formula.
-fn code_flow(run: &driver::Run, finding: &Finding) -> Option<CodeFlow> {
-    let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
-    let obligation_idx = finding.obligation?;
-    let verdict = proof.verdicts.obligations.get(&obligation_idx)?;
-    let description = obligation_counterexample(run, decomposition, obligation_idx, verdict)?;
-    let obligation = &decomposition.tree.obligations[obligation_idx];
+fn code_flow(verdict: &Verdict, finding: &Finding) -> Option<CodeFlow> {
+    let obligation = verdict.proof.as_ref()?.obligations.get(&finding.obligation?)?;
+    let description = obligation.counterexample.clone()?;
     let conjunct = finding.diagnostic.primary.span;
     let at = |span: Span, message: String, state: BTreeMap<String, Message>| ThreadFlowLocation {
-        location: Location { message: Some(message.into()), ..location(&run.front.sources, span) },
+        location: Location { message: Some(message.into()), ..location(&verdict.sources, span) },
         state,
     };
     let CounterexampleText { instance, before, action, changed, evaluation: why, .. } = description;

@@ -7,8 +7,18 @@ use serde_json::{Value, json};
 /// Severities of a diagnostic.
 pub const SEVERITIES: &[&str] = &["error", "warning", "note"];
 /// Statuses of a theorem.
-pub const THEOREM_STATUSES: &[&str] =
-    &["proved", "partial", "refuted", "failed", "no-proof", "blocked", "assumed", "vacuous", "not-selected"];
+pub const THEOREM_STATUSES: &[&str] = &[
+    "proved",
+    "unconfirmed",
+    "partial",
+    "refuted",
+    "failed",
+    "no-proof",
+    "blocked",
+    "assumed",
+    "vacuous",
+    "not-selected",
+];
 /// Kinds of obligation. `continuity` is a generated lemma that a step keeps a predicate true, or keeps it
 /// false.
 pub const KINDS: &[&str] = &[

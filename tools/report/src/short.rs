@@ -2,40 +2,22 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Run;
-use engine::driver::exit;
-use lang::diag::Diagnostic;
-use lang::source::SourceMap;
+use verdict::Verdict;
 
-use super::assumptions::added_notes;
-use super::findings::{proof_diagnostics, run_level_problems, severity_name};
-use super::{Request, text};
+use crate::diagnostics::format_diagnostic;
 
-/// Renders the report of all runs.
-pub fn render(runs: &[Run], request: &Request) -> String {
-    runs.iter().map(|run| render_run(run, request)).collect()
-}
-
-fn render_run(run: &Run, request: &Request) -> String {
+/// Renders the report of one module.
+pub fn render(verdict: &Verdict) -> String {
     let mut out = String::new();
+    let added = verdict.added.iter().map(|it| &it.note);
     for diagnostic in
-        run.front.diagnostics.iter().chain(&added_notes(run)).chain(&proof_diagnostics(run, request))
+        verdict.diagnostics.iter().chain(added).chain(verdict.findings.iter().map(|it| &it.diagnostic))
     {
-        let _ = writeln!(out, "{}", format_diagnostic(&run.front.sources, diagnostic));
+        let _ = writeln!(out, "{}", format_diagnostic(&verdict.sources, diagnostic));
     }
 
-    let file = run.front.file.display();
-    for remark in run.proof.iter().flat_map(run_level_problems) {
-        let _ = writeln!(out, "{file}: {remark}");
+    for line in verdict.problems().iter().chain([&verdict.line()]) {
+        let _ = writeln!(out, "{}: {line}", verdict.file.display());
     }
-    let _ = writeln!(out, "{file}: {}", text::verdict_line(run, exit(run)));
-    run.front.unnamed.describe(&out)
-}
-
-/// Renders a diagnostic on one line.
-pub fn format_diagnostic(sources: &SourceMap, diagnostic: &Diagnostic) -> String {
-    let (line, column) = sources.line_col(diagnostic.primary.span);
-    let file = &sources.files[diagnostic.primary.span.file].name;
-    let severity = severity_name(diagnostic.severity);
-    format!("{file}:{line}:{column}: {severity}[{}]: {}", diagnostic.code.0, diagnostic.message)
+    verdict.unnamed.describe(&out)
 }

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Result;
-use engine::texts::{SearchPath, SourceProvider, Text, outer_folders};
 use gen_lsp_types::Uri;
+use project::texts::{SearchPath, SourceProvider, Text, outer_folders};
 
 /// An open document.
 #[derive(Clone, Debug)]
@@ -87,7 +87,7 @@ impl DocumentLoader<'_> {
             for extension in ["pax", "tla"] {
                 let path = folder.join(format!("{module}.{extension}"));
                 if let Some(document) = self.documents.open.get(&path) {
-                    engine::texts::ensure_single_file(&path)?;
+                    project::texts::ensure_single_file(&path)?;
                     return Ok(Some(Text::new(&path.to_string_lossy(), &document.text)));
                 }
             }

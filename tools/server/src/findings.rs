@@ -6,8 +6,7 @@ use engine::driver::Front;
 use gen_lsp_types::{Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Location, Message};
 use lang::diag::{self, Severity};
 use lang::source::{FileId, SourceMap, Span};
-use report::Request;
-use report::findings::{Finding, Priority};
+use verdict::finding::Finding;
 
 use crate::documents::Documents;
 use crate::positions::range;
@@ -15,60 +14,28 @@ use crate::positions::range;
 /// The `source` field of every diagnostic.
 const SOURCE: &str = "paxprove";
 
-/// The codes which say that the prover does not support something, or has no proof that counts. The module may be
-/// valid and its theorems true, so the editor shows a warning.
-const LIMITS_OF_THE_PROVER: &[&str] = &[
-    "assumed",
-    "assumed-goal",
-    "borrowed-sort",
-    "contradiction",
-    "false-assumption",
-    "infinite-sort",
-    "inner-theorem",
-    "missing-assumption",
-    "no-liveness-proof",
-    "no-measure",
-    "no-next-value",
-    "no-proof-rule",
-    "no-value",
-    "not-confirmed",
-    "not-evaluated",
-    "not-honored",
-    "not-implied",
-    "not-inductive",
-    "not-initial",
-    "not-simulated",
-    "not-terminating",
-    "omitted-step",
-    "out-of-time",
-    "outside-model",
-    "sort-mismatch",
-    "stopped",
-    "unknown-field",
-    "unproved-fact",
-    "unproved-step",
-    "unsupported-construct",
-    "unsupported-specification",
-    "unsupported-theorem",
-    "vacuity-unchecked",
-    "vacuous",
-];
-
-/// Converts a finding of a proof. One that shows a theorem to be false is an error, whatever its code.
-pub(crate) fn finding(front: &Front, documents: &Documents, found: Finding) -> Diagnostic {
-    let is_false = found.priority == Priority::Refutation && found.diagnostic.severity == Severity::Error;
+/// Converts a finding of a proof.
+pub(crate) fn finding(front: &Front, documents: &Documents, found: &Finding) -> Diagnostic {
     // Show counterexamples in full, because an editor has no way to request more detail.
-    let whole = Request { show_all: true, ..Request::default() };
-    let mut converted = diagnostic(front, documents, &found.flatten(&whole).diagnostic);
-    if is_false {
-        converted.severity = Some(DiagnosticSeverity::Error);
-    }
-    converted
+    convert(front, documents, &found.flattened(true), found.is_defect)
+}
+
+/// Converts a diagnostic about the text of a module.
+pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Diagnostic) -> Diagnostic {
+    convert(front, documents, found, front.defects.contains(found))
 }
 
 /// Converts a diagnostic for display in the root module. One that belongs to another module is shown at the
 /// root module's name.
-pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Diagnostic) -> Diagnostic {
+///
+/// An error is shown as one only if it `is_defect`, which shows that the module is invalid or false. Any other may be a
+/// limit of the prover, and is shown as a warning.
+pub(crate) fn convert(
+    front: &Front,
+    documents: &Documents,
+    found: &diag::Diagnostic,
+    is_defect: bool,
+) -> Diagnostic {
     let (sources, root) = (&front.sources, front.ast.name.span);
     let found = front.unnamed.describe_diagnostic(found);
 
@@ -97,7 +64,7 @@ pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Dia
     Diagnostic {
         range: range(sources, at),
         severity: Some(match found.severity {
-            Severity::Error if LIMITS_OF_THE_PROVER.contains(&found.code.0) => DiagnosticSeverity::Warning,
+            Severity::Error if !is_defect => DiagnosticSeverity::Warning,
             Severity::Error => DiagnosticSeverity::Error,
             Severity::Warning => DiagnosticSeverity::Warning,
             Severity::Note => DiagnosticSeverity::Information,
@@ -120,16 +87,4 @@ pub(crate) fn location(sources: &SourceMap, documents: &Documents, span: Span) -
 fn file(sources: &SourceMap, id: FileId) -> Option<&Path> {
     let path = Path::new(&sources.files[id].name);
     path.is_absolute().then_some(path)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_limit_of_the_prover_is_a_known_code() {
-        for code in LIMITS_OF_THE_PROVER {
-            assert!(engine::stdlib::error_page(code).is_some(), "{code}");
-        }
-    }
 }

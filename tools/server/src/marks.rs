@@ -7,20 +7,22 @@
 
 use std::collections::BTreeMap;
 
+use describe::conjuncts::Explained;
+use describe::findings;
+use describe::picture::texts::declaration;
 use engine::conjuncts::{Answer, Judgment, Origin};
 use engine::driver::{Front, Proof, Run};
-use engine::verdict::{ObligationVerdict, TheoremStatus};
+use engine::statuses::ObligationVerdict;
 use engine::written::{CheckedLeaf, LeafAnswer};
 use gen_lsp_types::{Location, Position, Range, Uri};
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::FactKind;
-use report::conjuncts::Explained;
-use report::findings;
-use report::picture::texts::declaration;
 use serde::Serialize;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
+use verdict::Verdict;
+use verdict::theorem::TheoremStatus;
 
 use crate::positions::{RangeShift, range};
 
@@ -181,12 +183,12 @@ pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
 }
 
 /// The marks for the result of a proof.
-pub(crate) fn marks(run: &Run) -> Vec<Mark> {
+pub(crate) fn marks(run: &Run, judged: &Verdict) -> Vec<Mark> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
     let maker = MarkBuilder { run, proof, decomposition };
-    let mut marks: Vec<Mark> = maker.theorems();
+    let mut marks: Vec<Mark> = maker.theorems(judged);
     let mut by_span: BTreeMap<(Span, &'static str), Vec<ObligationIdx>> = BTreeMap::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
         for idx in &verdict.needed {
@@ -259,28 +261,33 @@ struct MarkBuilder<'r> {
 }
 
 impl MarkBuilder<'_> {
-    fn theorems(&self) -> Vec<Mark> {
+    fn theorems(&self, judged: &Verdict) -> Vec<Mark> {
         let file = self.run.front.ast.name.span.file;
         let all = self.decomposition.tree.theorems.iter().zip(&self.proof.verdicts.theorems);
-        let root_plans = all.filter(|(plan, _)| plan.root && plan.span.file == file);
+        let root_plans =
+            all.zip(judged.theorems()).filter(|((plan, _), _)| plan.root && plan.span.file == file);
         root_plans
-            .map(|(plan, verdict)| {
+            .map(|((plan, verdict), theorem)| {
                 let needed: Vec<ObligationIdx> = verdict.needed.iter().copied().collect();
                 let mark = self.mark(plan.span, THEOREM, &needed);
                 let status = match &verdict.status {
-                    TheoremStatus::Proved => Status::Proved,
+                    TheoremStatus::Proved if judged.counts(theorem) => Status::Proved,
                     TheoremStatus::Assumed => Status::Omitted,
                     TheoremStatus::Partial | TheoremStatus::NotSelected => Status::Pending,
                     TheoremStatus::NotProved(_) if self.proof.verdicts.unfinished.is_some() => {
                         Status::Pending
                     }
-                    TheoremStatus::NotProved(_)
+                    TheoremStatus::Proved
+                    | TheoremStatus::NotProved(_)
                     | TheoremStatus::Refuted(_)
                     | TheoremStatus::NoProof
                     | TheoremStatus::Blocked { .. }
                     | TheoremStatus::Vacuous => Status::Failed,
                 };
-                let hover = self.run.front.unnamed.describe(&format!("`{}`: {}", plan.name, mark.hover));
+                let is_refused = verdict.status == TheoremStatus::Proved && status != Status::Proved;
+                let rest = if is_refused { ", but the kernel does not confirm the proof" } else { "" };
+                let hover =
+                    self.run.front.unnamed.describe(&format!("`{}`: {}{rest}", plan.name, mark.hover));
                 Mark { status, hover, ..mark }
             })
             .collect()

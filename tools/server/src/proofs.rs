@@ -8,20 +8,19 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use anyhow::{Context, Result};
+use budget::stop::{Reason, Stop};
 use crossbeam_channel::Sender;
+use describe::{Request, findings};
 use engine::attempt::Solving;
 use engine::driver::Until;
 use engine::event::{EarlyCounterexample, Event};
 use engine::select::Selection;
 use engine::session::Session;
-use engine::stop::{Reason, Stop};
 use gen_lsp_types::Diagnostic;
-use report::assumptions::added_notes;
-use report::{Request, findings};
 use serde::{Deserialize, Serialize};
 
 use crate::documents::Documents;
-use crate::findings::{diagnostic, finding};
+use crate::findings::{convert, diagnostic, finding};
 use crate::marks::{self, Mark};
 
 /// Progress is reported once per this many verification conditions.
@@ -162,28 +161,31 @@ impl ProofJob {
         };
         let on_counterexample = |found: EarlyCounterexample<'_>| {
             if let Some(violation) = findings::early_violation(found, &Request::default()) {
-                self.send(ProofEvent::Violated(Box::new(diagnostic(
+                self.send(ProofEvent::Violated(Box::new(convert(
                     found.front,
                     &self.documents,
                     &violation,
+                    true,
                 ))));
             }
         };
         let solving =
             Solving { on_counterexample: &on_counterexample, ..self.session.solving(&self.stop, &on_event) };
-        let run = engine::driver::prove(front, &Selection::default(), &solving)?;
+        let mut run = engine::driver::prove(front, &Selection::default(), &solving)?;
+        let request = Request { show_all: true, ..Request::default() };
+        engine::confirm::confirm(&mut run, request.policy.kernel, &solving)?;
+        let verdict = describe::judge(&run, &request);
         if let Some(answers) = self.session.cache() {
             answers.finish_run();
         }
         let new_diagnostics = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
-        let others = new_diagnostics.chain(added_notes(&run));
+        let others = new_diagnostics.chain(verdict.added.iter().map(|it| it.note.clone()));
         let others = others.map(|found| diagnostic(&run.front, &self.documents, &found));
-        let found = findings::detailed_findings(&run, &Request::default()).into_iter();
-        let found = found.map(|it| finding(&run.front, &self.documents, it));
+        let found = verdict.findings.iter().map(|it| finding(&run.front, &self.documents, it));
         Ok(ProofResult {
             diagnostics: others.chain(found).chain(of_conjuncts).collect(),
-            marks: [marks::marks(&run), conjunct_marks].concat(),
-            conclusion: report::text::verdict_line(&run, engine::driver::exit(&run)),
+            marks: [marks::marks(&run, &verdict), conjunct_marks].concat(),
+            conclusion: verdict.line(),
         })
     }
 
@@ -196,7 +198,7 @@ impl ProofJob {
         };
 
         let (front, (marks, found)) = (&judgment.run.front, marks::of_conjuncts(&judgment));
-        let convert = |found| diagnostic(front, &self.documents, found);
-        Ok((marks, found.iter().map(convert).collect()))
+        let found = found.iter().map(|found| diagnostic(front, &self.documents, found));
+        Ok((marks, found.collect()))
     }
 }

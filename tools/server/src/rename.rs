@@ -110,9 +110,9 @@ fn substitutions(workspace: &Workspace, declared: &Place, [old, new]: [&str; 2])
 
 /// The edits of a module's file with those that keep its layout and the checksums of its translation.
 fn completed(documents: &Documents, path: &Path, text: &str, edits: &[Edit]) -> Result<Vec<Edit>> {
-    let raw = documents.root_and_loader(path).and_then(|(it, _)| lang::decode::decode(&it.bytes));
+    let raw = documents.root_and_loader(path).and_then(|(it, _)| lang::decode::source(&it.bytes).ok());
     ensure!(
-        raw.is_some_and(|it| lang::copied_text::repair(&it.text).is_none()),
+        raw.is_some_and(|it| lang::copied_text::repair(&it).is_none()),
         "`{}` is read with repairs of copied text, so it cannot be edited: follow the notes on it first",
         path.display()
     );

@@ -23,17 +23,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use engine::assumptions::added_assumptions;
 use engine::attempt::Solving;
 use engine::cache::entry::is_deterministic;
-use engine::driver::needed;
-use engine::driver::{Proof, Run};
-use engine::scope::{Scope, Scopes};
+use engine::driver::{Proof, Run, needed};
+use engine::scope::Scopes;
 use engine::search::stored::StoredProof;
-use engine::verdict::ObligationVerdict;
+use engine::statuses::ObligationVerdict;
 use lang::typed::walk::bound_locals;
 use lang::typed::{Expr, Module};
 use solver::canonical::{ENCODING, solver_build};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ClosingMethod, Node, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree};
+use verdict::scope::Scope;
 
 use crate::stability::{median, proved_conditions, solve_with_seed};
 

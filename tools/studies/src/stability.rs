@@ -7,11 +7,12 @@ use std::collections::BTreeSet;
 
 use engine::attempt::{Finding, Solving, lower_all, without_withdrawn};
 use engine::cache::lookup::resolve_jobs;
-use engine::driver::Run;
-use engine::driver::needed;
+use engine::driver::{Run, needed};
+use kernel::Solver as _;
 use solver::backend::Limits;
 use solver::discharge::{Discharged, Job, Outcome};
 use solver::shuffle::shuffled;
+use untyped::pool::Pool;
 use vcgen::lower::{GOAL, hypothesis_of};
 use vcgen::obligation::{ClosingMethod, ObligationIdx};
 use vcgen::vc::Vc;
@@ -101,13 +102,34 @@ pub fn stability(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<S
         .zip(&names)
         .map(|(trials, id)| summarize_trials((*id).to_owned(), &trials))
         .collect();
+    out.extend(kernel_trials(run, n_seeds, solving)?);
     let mut order: Vec<usize> = (0..out.len()).collect();
     order.sort_by_key(|idx| std::cmp::Reverse(out[*idx].instability()));
-    let unstable: Vec<usize> = order.iter().copied().filter(|idx| !out[*idx].is_stable()).collect();
+    let unstable: Vec<usize> =
+        order.iter().copied().filter(|idx| *idx < conditions.len() && !out[*idx].is_stable()).collect();
     for idx in unstable.into_iter().take(MAX_STABILIZED) {
         out[idx].stabilized_by = find_stabilizing_change(&conditions[idx], n_seeds, solving)?;
     }
     Some(order.into_iter().map(|idx| out[idx].clone()).collect())
+}
+
+/// Solves the queries of the kernel's own proofs with other seeds. They are text, and so are not shuffled. Returns `None`
+/// if interrupted.
+fn kernel_trials(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<Stability>> {
+    let known = run.proof.iter().flat_map(|proof| &proof.findings.kernel_queries);
+    let (mut all, queries): (Vec<Stability>, Vec<_>) =
+        known.map(|(id, query)| (summarize_trials(id.clone(), &[]), kernel::Query::clone(query))).unzip();
+    for number in (1..=n_seeds).filter(|_| !queries.is_empty()) {
+        let workers = (0..solving.n_workers.max(1)).map(|it| solving.backends.backend(it, solving.stop));
+        let limits = Limits { seed: solving.limits.seed.wrapping_add(number), ..solving.limits };
+        for (trials, answer) in all.iter_mut().zip(Pool::new(workers, limits, solving.stop).solve(&queries)) {
+            trials.n_trials += 1;
+            trials.n_proved += usize::from(answer.core.is_some());
+            trials.costs.push(answer.rlimit);
+            trials.costs.sort_unstable();
+        }
+    }
+    (!solving.stop.is_set()).then_some(all)
 }
 
 /// The verification conditions that the solver proved and the run's theorems need, in the form in which they

@@ -17,15 +17,15 @@ use std::time::Duration;
 
 use engine::attempt::{Attempt, Finding, Solving};
 use engine::driver::Run;
-use engine::exit::ExitStatus;
 use engine::select::Selection;
-use engine::verdict::VacuityVerdict;
 use lang::diag::{Diagnostic, Severity};
 use lang::typed::Expr;
 use solver::backend::UnknownReason;
 use vcgen::decompose::probes::Entailment;
 use vcgen::obligation::VacuitySubject;
 use vcgen::program::Program;
+use verdict::exit::ExitStatus;
+use verdict::obligation::VacuityVerdict;
 
 use crate::vacuity::contradictions::subject_text;
 

@@ -40,7 +40,7 @@ use crate::action::{Branch, Step, branches};
 use crate::expr;
 use crate::obligation::{
     Alternative, CandidateProof, Effort, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind,
-    OriginalFormula, Part, Source, SpecificationPart,
+    OriginalFormula, Part, STUTTERS, Source, SpecificationPart,
 };
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
@@ -220,7 +220,9 @@ impl Simulation<'_> {
         for choice in &choices {
             candidates.push(self.prove_guess(out, node, choice, &alternatives, &context));
         }
-        if candidates.is_empty() {
+        // A branch that assigns a variable of the subscript is meant to change it. A mapping may hide the change.
+        let is_mapped = |component: &&Expr| !matches!(component.kind, ExprKind::Variable(..));
+        if candidates.is_empty() || changed.iter().all(is_mapped) {
             candidates.push(self.prove_unchanged(out, node, &components, &plain));
         }
         candidates.push(self.prove_any_disjunct(out, node, &alternatives, &context));
@@ -357,7 +359,7 @@ impl Simulation<'_> {
         view: &StepView<'_>,
     ) -> CandidateProof {
         let context = self.context(view, node);
-        let child = out.child(node, "unchanged", "stuttering step", self.simulated.subscript.span);
+        let child = out.child(node, STUTTERS, "stuttering step", self.simulated.subscript.span);
         let claim = self.original_formula();
         let mut obligations = Vec::new();
         for (position, component) in components.iter().enumerate() {
@@ -365,7 +367,7 @@ impl Simulation<'_> {
             let number = (position + 1).to_string();
             obligations.extend(self.add_action_formula(out, child, &number, &same, &claim, &context));
         }
-        CandidateProof { name: "unchanged".to_owned(), witnesses: Vec::new(), obligations }
+        CandidateProof { name: STUTTERS.to_owned(), witnesses: Vec::new(), obligations }
     }
 
     /// Builds the candidate proof for one guess, which proves the conjuncts of its disjunct one by one.

@@ -4,10 +4,11 @@ use std::fmt::Write as _;
 
 use checker::{Limit, ViolationKind};
 use conform::{Failure, Gap, Line, Outcome, Position, Report, Violation};
-use engine::wording::{grouped, listed};
 use lang::diag::{Code, Diagnostic};
 use lang::print::on_one_line;
-use report::text::{Style, render_diagnostics};
+use report::diagnostics::render_diagnostics;
+use report::text::Style;
+use verdict::wording::{grouped, listed};
 
 use super::{Unchecked, Validation, max_unlogged};
 

@@ -7,8 +7,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
-use engine::exit::ExitStatus;
 use serde_json::Value;
+use verdict::exit::ExitStatus;
 
 use super::details::{self, Details};
 use super::lines::{Excerpt, bounded_lines};

@@ -5,18 +5,17 @@
 
 use std::io::{self, Write as _};
 
+use describe::conjuncts::Explained;
+use describe::explanation::Explanation;
 use engine::conjuncts::Judgment;
-use engine::driver::{Run, exit};
+use engine::driver::Run;
 use lang::diag::Diagnostic;
 use lang::source::SourceMap;
-use report::Request;
-use report::conjuncts::Explained;
-use report::counterexample::cut;
-use report::explanation::Explanation;
-use report::findings::{ranked_findings, severity_name};
-use report::text::{status_label, verdict_line};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use verdict::theorem::Theorem;
+use verdict::wording::{cut, severity_name};
+use verdict::{Verdict, ranked_findings};
 
 /// The environment variable by which the server asks for the details.
 pub(super) const VARIABLE: &str = "PAXPROVE_MCP_DETAILS";
@@ -87,30 +86,27 @@ impl Details {
     }
 
     /// The details of `check` or `prove`.
-    pub(crate) fn of_runs(runs: &[Run], request: &Request) -> Self {
-        let findings = ranked_findings(runs, request);
-        let diagnostics = findings.iter().map(|(run, it)| Message::new(&run.front.sources, &it.diagnostic));
+    pub(crate) fn of_verdicts(verdicts: &[Verdict]) -> Self {
+        let findings = ranked_findings(verdicts, false);
+        let diagnostics = findings.iter().map(|(verdict, it)| Message::new(&verdict.sources, &it.diagnostic));
         let mut details = Self { diagnostics: diagnostics.collect(), ..Self::default() };
 
-        for Run { front, proof, .. } in runs {
-            let plans = front.decomposition.iter().flat_map(|it| &it.tree.theorems);
-            for (plan, verdict) in plans.zip(proof.iter().flat_map(|it| &it.verdicts.theorems)) {
-                let name = front.unnamed.describe(&plan.name);
-                details.formulas.push(Formula::new(name, status_label(&verdict.status), None));
-            }
+        for verdict in verdicts {
+            let formula =
+                |it: &Theorem| Formula::new(verdict.unnamed.describe(&it.name), verdict.label_of(it), None);
+            details.formulas.extend(verdict.theorems().iter().map(formula));
         }
-
-        match runs.iter().max_by_key(|run| exit(run)).filter(|_| !request.is_check) {
-            Some(run) => details.with_verdict(&verdict_line(run, exit(run))),
+        match verdicts.iter().filter(|it| !it.policy().is_check).max_by_key(|it| it.status()) {
+            Some(worst) => details.with_verdict(&worst.line()),
             None => details,
         }
     }
 
     /// The details of `try`.
-    pub(crate) fn of_judgment(judgment: &Judgment, request: &Request) -> Self {
+    pub(crate) fn of_judgment(judgment: &Judgment, verdict: &Verdict) -> Self {
         let Judgment { run, judged, .. } = judgment;
         if judged.is_empty() {
-            return Self::of_runs(std::slice::from_ref(run), request);
+            return Self::of_verdicts(std::slice::from_ref(verdict));
         }
 
         let unnamed = &run.front.unnamed;
@@ -121,10 +117,10 @@ impl Details {
             Formula { obligation: obligation.map(str::to_owned), ..formula }
         });
 
-        let found = [run.front.diagnostics.clone(), report::conjuncts::errors_of_proof(run)].concat();
+        let found = [run.front.diagnostics.clone(), describe::conjuncts::errors_of_proof(verdict)].concat();
         let found: Vec<Diagnostic> = found.iter().map(|it| unnamed.describe_diagnostic(it)).collect();
         Self { formulas: formulas.collect(), ..Self::of_diagnostics(&run.front.sources, &found) }
-            .with_verdict(&unnamed.describe(&report::conjuncts::summary(judgment)))
+            .with_verdict(&unnamed.describe(&describe::conjuncts::summary(judgment, verdict)))
     }
 
     /// The details of `explain`.

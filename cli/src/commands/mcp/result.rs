@@ -1,10 +1,10 @@
 //! The result of a tool, as text and as structured content with its schema.
 
-use engine::exit::ExitStatus;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
 use serde::Serialize;
 use serde_json::{Value, json};
+use verdict::exit::ExitStatus;
 
 use super::details::Details;
 

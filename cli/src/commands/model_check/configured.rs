@@ -8,15 +8,15 @@ use checker::{Deadlock, Model, Task};
 use engine::configuration::module_path;
 use engine::driver::Front;
 use engine::load::{LoadedModule, use_built_in_operators};
-use engine::model_check::{Prepared, prepare};
-use engine::module_files::ModuleFiles;
 use eval::instance::{EnumeratedInstance, Instance};
 use eval::show::Names;
 use indexmap::IndexSet;
-use lang::ast::{Name, UnitKind};
+use lang::ast::{Name, Unit, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::diag::Diagnostic;
 use lang::resolved::{ExprKind, Level, Module};
+use project::model_check::{Prepared, prepare};
+use project::module_files::ModuleFiles;
 
 use super::notation::Notation;
 use super::{ModelCheckResult, SearchRequest, SetupErrors, WALK_DEPTH, dump, picture, typed};
@@ -88,7 +88,39 @@ pub(super) fn check(
         }
     };
     checked.warnings.extend(warnings);
+    let is_theorem = |unit: &Unit| matches!(unit.kind, UnitKind::Theorem(_));
+    checked.has_other_theorems = name.is_some()
+        && args.check.is_empty()
+        && (config.specification.is_some() || config.next.is_some())
+        && loaded.root.units.iter().any(is_theorem);
     Ok(Ok(ModelCheckResult { configuration: name, replaced_sets: replaced_sets(&config), ..checked }))
+}
+
+/// Checks the theorems of a module without a configuration, where the constants have these values. A picture uses the
+/// `sorted` instance. The error says why that is not possible.
+pub(super) fn check_instance(
+    mut loaded: LoadedModule,
+    constants: &[(String, String)],
+    sorted: Option<(&Front, Instance, Names<'_>)>,
+    request: SearchRequest<'_>,
+) -> Result<Result<ModelCheckResult, String>> {
+    let mut config = Config::default();
+    for (name, text) in constants {
+        let Ok(binding) = constant_binding(&mut loaded, name, text) else {
+            return Ok(Err(format!("the value of `{name}` cannot be written in a configuration")));
+        };
+        config.bind(binding);
+    }
+    let model = match compile(&mut loaded, &config, request.args, request.resumed_symbols)? {
+        Ok(model) => model,
+        Err(errors) => return Ok(Err(errors.into_iter().next().map_or_default(|it| it.message))),
+    };
+
+    let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
+    picture::draw(&model, sorted, report.trace(), request.args)?;
+    let mut checked = ModelCheckResult::new(loaded.sources, model, report, request.args);
+    checked.warnings.extend(loaded.diagnostics);
+    Ok(Ok(checked))
 }
 
 /// The bindings that put other sets in the place of infinite ones.
@@ -279,7 +311,7 @@ fn size_binding(loaded: &mut LoadedModule, config: &Config, name: &str, size: &s
     let Ok(n @ 1..=64) = size.parse::<u8>() else {
         bail!("`--size {name}={size}`: a size is a number from 1 to 64")
     };
-    let current = engine::model_check::evaluate(
+    let current = project::model_check::evaluate(
         &mut loaded.sources.clone(),
         &loaded.root,
         &loaded.library,

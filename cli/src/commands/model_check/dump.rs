@@ -7,8 +7,8 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 
 use anyhow::{Context as _, Result};
 use checker::{Arrival, Limit, Options, Report, Step, Trace};
-use engine::files::{self, OutputFile, WriteMode, write_failure};
 use indexmap::IndexSet;
+use project::files::{self, OutputFile, WriteMode, write_failure};
 
 use super::SearchRequest;
 use super::notation::{Notation, action_name, call};

@@ -5,10 +5,10 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use checker::{Label, Trace};
-use engine::files;
-use engine::files::generated::{GeneratedFile, GeneratedFolder, Owner};
-use engine::wording::{counted, listed};
+use project::files;
+use project::files::generated::{GeneratedFile, GeneratedFolder, Owner};
 use serde_json::Value as Json;
+use verdict::wording::{counted, listed};
 
 use super::ModelCheckResult;
 use crate::args::ModelCheck;

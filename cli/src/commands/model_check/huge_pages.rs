@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
-use engine::resources::{allow_huge_pages, memory_kb};
+use platform::memory::{allow_huge_pages, resident_kb};
 
 /// A search is large when the process has this much memory, which is read at one in this many polls.
 const LARGE_KB: u64 = 44 << 10;
@@ -23,7 +23,7 @@ impl Switch {
     pub(super) fn poll(&self) {
         let is_due = self.is_pending.load(Relaxed)
             && self.n_polls.fetch_add(1, Relaxed).is_multiple_of(POLLS_PER_READING);
-        if is_due && memory_kb().is_none_or(|it| it >= LARGE_KB) {
+        if is_due && resident_kb().is_none_or(|it| it >= LARGE_KB) {
             allow_huge_pages(true);
             self.is_pending.store(false, Relaxed);
         }

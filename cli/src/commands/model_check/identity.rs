@@ -7,10 +7,10 @@ use std::path::Path;
 
 use engine::configuration::is_module;
 use engine::load::{LoadedModule, embedded_file_name, is_standard_file};
-use engine::module_environment::hash_environment;
-use engine::stdlib;
 use lang::ast::Module;
 use lang::source::SourceMap;
+use project::module_environment::hash_environment;
+use project::stdlib;
 
 use crate::args::{ModelCheck, version};
 

@@ -7,9 +7,9 @@
 use anyhow::Result;
 use checker::{Named, Outcome, Task};
 use engine::load::LoadedModule;
-use engine::model_check::{Prepared, prepare};
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
+use project::model_check::{Prepared, prepare};
 
 use super::{ModelCheckResult, SearchRequest, configured};
 use crate::args::ModelCheck;
@@ -28,7 +28,7 @@ pub(super) fn requested(loaded: &LoadedModule, args: &ModelCheck) -> Task {
 /// Checks all properties without sorts, where the constants have these values. The error says why that is not
 /// possible.
 pub(super) fn check(
-    mut loaded: LoadedModule,
+    loaded: LoadedModule,
     constants: &[(String, String)],
     request: SearchRequest<'_>,
 ) -> Result<Result<ModelCheckResult, String>> {
@@ -36,24 +36,12 @@ pub(super) fn check(
     if args.unroll.is_some() || args.walks.is_some() || args.picture.is_some() {
         return Ok(Err("`--unroll`, `--walks` and `--picture` look for violated invariants only".to_owned()));
     }
-    let mut config = Config::default();
-    for (name, text) in constants {
-        let Ok(binding) = configured::constant_binding(&mut loaded, name, text) else {
-            return Ok(Err(format!("the value of `{name}` cannot be written in a configuration")));
-        };
-        config.bind(binding);
-    }
-    let model = match configured::compile(&mut loaded, &config, args, &[])? {
-        Ok(model) => model,
-        Err(errors) => return Ok(Err(errors.into_iter().next().map_or_default(|it| it.message))),
-    };
-    let report = checker::check(&model, &request.options);
-    if let Outcome::EvaluationError(error, _) = report.outcome {
-        return Ok(Err(error.message));
-    }
-    let mut checked = ModelCheckResult::new(loaded.sources, model, report, args);
-    checked.warnings.extend(loaded.diagnostics);
-    Ok(Ok(checked))
+    Ok(configured::check_instance(loaded, constants, None, request)?.and_then(|checked| {
+        match checked.report.outcome {
+            Outcome::EvaluationError(error, _) => Err(error.message),
+            Outcome::Complete | Outcome::Violation(_) | Outcome::Stopped(_) => Ok(checked),
+        }
+    }))
 }
 
 /// Records in the result of a search with sorts that it did not check these liveness parts, and why.

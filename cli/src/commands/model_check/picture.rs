@@ -4,14 +4,14 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Model, Trace};
+use describe::graph::panels::{self, Part};
+use describe::graph::state::{DrawError, StateDrawer};
+use describe::graph::svg;
 use engine::driver::Front;
-use engine::files;
 use eval::compiled::Converter;
 use eval::instance::Instance;
 use eval::show::Names;
-use report::graph::panels::{self, Part};
-use report::graph::state::{DrawError, StateDrawer};
-use report::graph::svg;
+use project::files;
 
 use crate::args::ModelCheck;
 

@@ -1,16 +1,16 @@
 //! Gives a module its sorts for a model check, unless they would change the values that TLC computes.
 
+use describe::graph::state::operator;
 use engine::configuration::module_path;
 use engine::driver::{self, Front, Until};
 use engine::load::{LoadedModule, is_standard_file};
-use engine::resources::StageTimes;
 use eval::search::default_predicates;
 use eval::specification::main_spec;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind};
-use report::graph::state::operator;
 use vcgen::expr::visit_reachable;
+use verdict::times::StageTimes;
 
 use crate::args::ModelCheck;
 

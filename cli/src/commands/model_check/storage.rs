@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Options, Outcome};
 use engine::load::LoadedModule;
-use engine::state_folder::{Checkpoints, StateFolder};
+use project::state_folder::{Checkpoints, StateFolder};
 
 use super::{ModelCheckResult, SetupErrors, identity};
 use crate::args::ModelCheck;

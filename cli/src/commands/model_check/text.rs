@@ -3,13 +3,14 @@
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
+use budget::stop::Reason;
 use checker::{Limit, Outcome};
-use engine::exit::ExitStatus;
 use engine::omissions;
-use engine::stop::Reason;
-use engine::wording::{counted, listed};
 use refute::{UnrollEnd, UnrollResult};
-use report::text::{Style, render_diagnostics};
+use report::diagnostics::render_diagnostics;
+use report::text::Style;
+use verdict::exit::ExitStatus;
+use verdict::wording::{counted, listed};
 
 use super::{MISSED_LEVELS, ModelCheckResult, Summary};
 
@@ -210,6 +211,11 @@ fn verdict(summary: &Summary<'_>) -> String {
         }
         (Outcome::Complete, _) if checked.may_miss_levels(args) => {
             format!("NOTHING VIOLATED in {seen} of a depth-first search; {MISSED_LEVELS}")
+        }
+        (Outcome::Complete, _) if checked.has_other_theorems => {
+            format!(
+                "NOTHING VIOLATED in any of {seen} of this instance; the configuration was checked, not the theorems"
+            )
         }
         (Outcome::Complete, _) => format!("NOTHING VIOLATED in any of {seen} of this instance"),
     }

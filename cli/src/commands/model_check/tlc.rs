@@ -14,11 +14,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use checker::Progress;
-use engine::exit::ExitStatus;
-use engine::files::{OutputFile, WriteMode, write_failure};
-use engine::wording::counted;
 use lang::diag::Severity;
-use report::text::{Style, render_diagnostics};
+use project::files::{OutputFile, WriteMode, write_failure};
+use report::diagnostics::render_diagnostics;
+use report::text::Style;
+use verdict::exit::ExitStatus;
+use verdict::wording::counted;
 
 use self::arguments::Invocation;
 use self::messages::{Console, code, now};

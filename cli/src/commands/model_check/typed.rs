@@ -6,6 +6,8 @@ use std::time::Instant;
 
 use anyhow::{Result, anyhow, bail};
 use checker::{Confirmation, ItfTypes, Named, Outcome, ViolationKind};
+use describe::graph::state::operator;
+use describe::states::{format_constants, overlap_hint};
 use engine::driver::Front;
 use engine::load::LoadedModule;
 use engine::omissions::SKIPPED_THEOREM;
@@ -21,8 +23,6 @@ use lang::diag::{Code, Diagnostic};
 use lang::resolve::UnparsedNames;
 use lang::typed::{Expr, Fact, FactKind, Module};
 use refute::UnrollLimits;
-use report::graph::state::operator;
-use report::states::{format_constants, overlap_hint};
 
 use super::{
     ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, picture, skipped_theorem,
@@ -61,10 +61,19 @@ pub(super) fn check(
     )?;
     let names = Names::new(module, &found.instance);
 
+    let constants = constant_values(module, &found.instance, &names);
+    if let Some(option) = option_without_sorts(args) {
+        let checked =
+            configured::check_instance(untyped, &constants, Some((&front, found.instance, names)), request)?;
+        return checked
+            .map(Ok)
+            .map_err(|reason| anyhow!("`{option}` cannot be used on this instance, since {reason}"));
+    }
+
     let (requested, mut reason) = (liveness::requested(&untyped, args), String::new());
     let of_steps = requested.action_properties.first().filter(|_| !args.check.is_empty());
     if !requested.liveness.is_empty() || of_steps.is_some() {
-        match liveness::check(untyped.clone(), &constant_values(module, &found.instance, &names), request)? {
+        match liveness::check(untyped.clone(), &constants, request)? {
             Ok(checked) => return Ok(Ok(checked)),
             Err(problem) => reason = problem,
         }
@@ -81,6 +90,22 @@ pub(super) fn check(
     liveness::report_skipped(&mut checked, requested.liveness, &reason);
     checked.warnings.extend(untyped.diagnostics);
     Ok(Ok(checked))
+}
+
+/// One of the given options that only the search without sorts has.
+fn option_without_sorts(args: &ModelCheck) -> Option<&'static str> {
+    let options = [
+        ("--cell", args.cell.is_some()),
+        ("--checkpoint", args.checkpoint.is_some()),
+        ("--continue", args.continues),
+        ("--dot", args.dot.is_some()),
+        ("--dump", args.dump.is_some()),
+        ("--resume", args.resume),
+        ("--depth-first", args.depth_first),
+        ("--sample-steps", args.sample_steps),
+        ("--walk-files", args.walk_files.is_some()),
+    ];
+    options.into_iter().find_map(|(option, is_given)| is_given.then_some(option))
 }
 
 /// Checks the theorems of a module, or the predicates of `--check`, on an instance.
@@ -164,7 +189,7 @@ pub(super) fn check_instance(
         let Some(state) = state else { continue };
         // A module that is written for Apalache says itself how its values are written.
         let values = if annotated.is_empty() {
-            state.iter().map(|value| report::itf::value(module, converter.names(), value)).collect()
+            state.iter().map(|value| describe::itf::value(converter.names(), value)).collect()
         } else {
             let variables = module.variables.iter().zip(&step.state);
             variables.map(|(variable, value)| annotated.write(&variable.name, value)).collect()

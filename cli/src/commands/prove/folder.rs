@@ -9,16 +9,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use anyhow::{Result, bail};
 use engine::configuration::module_path;
 use engine::driver::Run;
-use engine::exit::ExitStatus;
 use engine::folder::{self, Entry, Model, Skipped};
 use engine::options::ProofRequest;
 use engine::session::Session;
 use report::folder::{Row, exit_status, render_skipped, render_table, summary};
-use report::text::{Style, module_diagnostics};
+use report::text::{self, Printed, Style};
+use verdict::exit::ExitStatus;
 
-use super::kernel::KernelRun;
 use super::known_runs::KnownRuns;
-use super::{ProveSettings, prove_files, report_request, report_runs};
+use super::{ProveSettings, prove_files};
 use crate::args::{Prove, ReportFormat};
 use crate::commands::mcp::Details;
 use crate::commands::{Output, write_stdout};
@@ -101,7 +100,7 @@ fn is_human(args: &Prove) -> bool {
 impl Results {
     /// Adds the runs for a model, and prints their reports.
     fn add(&mut self, args: &Prove, name: &str, model: &Model, runs: Vec<Run>, style: Style) -> Result<()> {
-        let request = report_request(&wanted(args, model), &args.solving.options(), style.detail > 1);
+        let request = super::request(args, &wanted(args, model), style);
         if runs.is_empty() {
             self.rows.push(Row::of_untried(name.to_owned()));
         }
@@ -111,11 +110,12 @@ impl Results {
             self.skipped.retain(|it| !fs::canonicalize(&it.path).is_ok_and(|path| read.contains(&path)));
             let property = model.violates.as_ref().filter(|_| run.model.is_some());
             let is_expected = property.is_some_and(|it| folder::expect_violation(&mut run, it));
-            let row = Row::of(name.to_owned(), &run, is_expected);
+            let verdict = describe::judge(&run, &request);
+            let row = Row::of(name.to_owned(), &verdict, is_expected);
             if is_human(args) && style.detail > u8::from(row.status == ExitStatus::Proved) {
-                write_stdout(&(report::text::render(&run, &request, style) + "\n"))?;
+                write_stdout(&(text::render(&verdict, &Printed::default(), style) + "\n"))?;
             } else if is_human(args) && style.detail > 0 {
-                write_stdout(&module_diagnostics(&run.front, &report::caveats::warnings(&run), style))?;
+                write_stdout(&text::diagnostics(&verdict, &verdict.warnings(), style))?;
             }
             self.rows.push(row);
             if !is_expected {
@@ -130,13 +130,14 @@ impl Results {
         let Self { rows, runs, waiting, skipped } = self;
         rows.extend(waiting.drain(..).map(Row::of_untried));
 
-        let request = report_request(&args.input.wanted(&[]), &args.solving.options(), style.detail > 1);
-        let Output { text, status } = report_runs(runs, &request, &args.output, style)?;
+        let request = super::request(args, &args.input.wanted(&[]), style);
+        let verdicts = describe::judge_all(runs, &request);
+        let Output { text, status } = super::report_verdicts(runs, &verdicts, &request, &args.output, style)?;
         let summary = summary(rows, skipped.len());
-        Details::send(|| Details::of_runs(runs, &request).with_verdict(&summary));
+        Details::send(|| Details::of_verdicts(&verdicts).with_verdict(&summary));
         let mut table = if style.detail > 0 && !rows.is_empty() { render_table(rows) } else { String::new() };
         if style.detail > 0 {
-            table += &render_skipped(skipped);
+            table.extend(skipped.iter().map(|it| render_skipped(&it.path, it.reason)));
         }
 
         // Only a report that could not be written adds to the status of the rows.
@@ -176,23 +177,6 @@ fn prove_model(
     session: &Session,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let settings = ProveSettings {
-        steps: args.step_options(),
-        is_rechecked: args.recheck,
-        is_unconfigured: model.is_unconfigured,
-        rejects_deadlock: !args.solving.options().allows_deadlock,
-        known,
-        ..ProveSettings::default()
-    };
-    let mut runs = prove_files(session, &wanted(args, model), &settings, supervisor)?;
-
-    let options = args.solving.options();
-    let kernel = KernelRun::wanted(args, session, &options, &supervisor.stop);
-    for run in &mut runs {
-        report::caveats::deny_warnings(run, &args.deny);
-        if let Some(kernel) = &kernel {
-            kernel.confirm(run)?;
-        }
-    }
-    Ok(runs)
+    let settings = ProveSettings { is_unconfigured: model.is_unconfigured, known, ..ProveSettings::of(args) };
+    prove_files(session, &wanted(args, model), &settings, supervisor)
 }

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use budget::stop::Reason;
 use engine::driver::{self, Front, Run, Until};
 use engine::load::load_text;
-use engine::resources::StageTimes;
-use engine::stop::Reason;
+use verdict::times::StageTimes;
 
 /// The runs of some files. Its clones share them.
 #[derive(Clone, Debug, Default)]
@@ -84,7 +84,7 @@ fn unread_run(file: &Path) -> Option<Run> {
 
 #[cfg(test)]
 mod tests {
-    use engine::exit::ExitStatus;
+    use verdict::exit::ExitStatus;
 
     use super::*;
 
@@ -95,7 +95,7 @@ mod tests {
 
         let runs = known.take_stopped(Reason::Memory);
 
-        assert_eq!(runs.iter().map(driver::exit).collect::<Vec<_>>(), [ExitStatus::Undecided]);
+        assert_eq!(runs.iter().map(driver::search_status).collect::<Vec<_>>(), [ExitStatus::Undecided]);
         assert_eq!(runs[0].front.ast.name.text, "Large");
     }
 }

@@ -1,15 +1,18 @@
 //! Prints the result of each file's model check and its first violation as soon as they are known, while the
-//! theorems are still being proved, and the results of the proof before the kernel checks it.
+//! theorems are still being proved.
 
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
-use engine::driver::{Front, Run};
+use describe::findings::early_violation;
+use describe::record::model::model;
+use describe::{Request, module_diagnostics};
+use engine::driver::Front;
 use engine::event::EarlyCounterexample;
 use engine::model::outcome::ModelOutcome;
-use report::findings::early_violation;
-use report::text::{Style, model_line, module_diagnostics, render_conclusion, render_results};
-use report::{PrintedViolation, Request};
+use lang::diag::Diagnostic;
+use report::text::{self, Style, model_line};
+use verdict::Verdict;
 
 use crate::commands::write_stdout;
 use crate::progress::ProgressWatcher;
@@ -24,12 +27,11 @@ pub struct ReportStream<'a> {
 
 #[derive(Debug, Default)]
 struct Printed {
-    violations: Vec<PrintedViolation>,
+    /// The violations, each with its file.
+    violations: Vec<(PathBuf, Diagnostic)>,
     /// The files whose model check was printed.
     models: Vec<PathBuf>,
     text: String,
-    /// The last lines of the latest report, which follow all notes on standard error.
-    conclusion: String,
     /// The last file for which another kind of counterexample was mentioned.
     mentioned: Option<PathBuf>,
 }
@@ -42,7 +44,9 @@ impl<'a> ReportStream<'a> {
     /// Prints the result of a model check that found no violation.
     pub(super) fn print_model(&self, front: &Front, outcome: &ModelOutcome, watcher: &ProgressWatcher) {
         let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(text) = model_line(outcome).filter(|_| !printed.models.contains(&front.file)) {
+        if let Some(text) =
+            model_line(&model(front, outcome)).filter(|_| !printed.models.contains(&front.file))
+        {
             watcher.suspend(|| drop(write_stdout(&text)));
             printed.text.push_str(&text);
             printed.models.push(front.file.clone());
@@ -54,7 +58,7 @@ impl<'a> ReportStream<'a> {
     pub(super) fn print(&self, found: EarlyCounterexample<'_>, watcher: &ProgressWatcher) {
         let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
         let file = &found.front.file;
-        if printed.violations.iter().any(|it| it.file == *file) {
+        if printed.violations.iter().any(|(known, _)| known == file) {
             return;
         }
         if let Some(diagnostic) = early_violation(found, self.request) {
@@ -62,38 +66,24 @@ impl<'a> ReportStream<'a> {
             // If standard output is not writable, writing the report fails too, and says so.
             watcher.suspend(|| drop(write_stdout(&text)));
             printed.text.push_str(&text);
-            printed.violations.push(PrintedViolation { file: file.clone(), diagnostic });
+            printed.violations.push((file.clone(), diagnostic));
         } else if printed.mentioned.replace(file.clone()).as_ref() != Some(file) {
             let theorem = &found.decomposition.program.module.facts[found.fact].name;
             watcher.show_obstacle(&found.front.unnamed.describe(theorem));
         }
     }
 
-    /// Prints the report of a run up to the kernel's result.
-    pub(super) fn print_results(&self, run: &Run) {
-        let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
-        let (violations, models) = (printed.violations.clone(), printed.models.clone());
-        let rest = Request { printed: violations, printed_models: models, ..self.request.clone() };
-
-        let mut text = std::mem::take(&mut printed.conclusion);
-        if !text.is_empty() {
-            text.push('\n');
-        }
-        text += &render_results(run, &rest, self.style);
-        drop(write_stdout(&text));
-        printed.text.push_str(&text);
-    }
-
-    /// Notes the last lines of a run's report, which are printed before the next report or at the end.
-    pub(super) fn conclude(&self, run: &Run) {
-        let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
-        printed.conclusion = render_conclusion(run, self.style);
-    }
-
     /// The text that was printed, and the rest of the report.
-    pub(super) fn finish(self) -> (String, String) {
-        let Printed { text, conclusion, .. } =
+    pub(super) fn finish(self, verdicts: &[Verdict]) -> (String, String) {
+        let Printed { text, violations, models, .. } =
             self.printed.into_inner().unwrap_or_else(PoisonError::into_inner);
-        (text, conclusion)
+        let rest = |verdict: &Verdict| {
+            let violations =
+                violations.iter().filter(|(file, _)| *file == verdict.file).map(|(_, it)| it.clone());
+            let printed =
+                text::Printed { has_model: models.contains(&verdict.file), violations: violations.collect() };
+            text::render(verdict, &printed, self.style)
+        };
+        (text, verdicts.iter().map(rest).collect::<Vec<_>>().join("\n"))
     }
 }

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 use std::io::{self, Write as _};
 
 use engine::driver::Front;
-use engine::wording::counted;
 use engine::written::one_file::{Assumed, FileResults, IncompleteTheorem};
 use lang::diag::Diagnostic;
 use lang::source::Span;
+use verdict::wording::counted;
 
 use crate::commands::sanitize::sanitize_for_terminal;
 

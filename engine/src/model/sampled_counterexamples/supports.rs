@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use budget::Budget;
+use budget::stop::Stop;
 use sampling::{Formulas, Mutator, Samples, SupportSearch, WalkLimits};
 use untyped::{Support, SupportQuestion, Supports};
 
 use super::{CompiledInstance, Instance, MAX_STATES, true_in_samples};
 use crate::model::ConfiguredModel;
-use crate::stop::Stop;
 
 /// The work of the walks in an instance, and of the search for one support there.
 const WALKING: Duration = Duration::from_millis(200);

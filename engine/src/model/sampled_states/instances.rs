@@ -1,6 +1,7 @@
 //! Chooses the constants with which states are sampled. In one instance many formulas hold by coincidence, such as
 //! `Len(queue) <= MaxRetries` if that constant equals the capacity. Each would cost the search a failed proof.
 
+use budget::stop::Stop;
 use checker::Value;
 use lang::typed::FactKind;
 
@@ -8,7 +9,6 @@ use crate::model::facts::evaluate_conjuncts;
 use crate::model::neighbors::resize::{is_flat, resized, size};
 use crate::model::neighbors::{Values, with_values};
 use crate::model::{ConfiguredModel, backend};
-use crate::stop::Stop;
 
 /// The number of different increases that the numbers of an instance get in turn.
 const N_INCREASES: i64 = 3;

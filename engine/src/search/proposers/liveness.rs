@@ -13,10 +13,10 @@ use liveness::Impasse;
 use vcgen::alpha::is_alpha_equivalent;
 use vcgen::decompose::DerivationId;
 use vcgen::decompose::liveness::Proof;
+use verdict::wording::listed;
 
 use crate::search::pool::{GoalId, Pool};
 use crate::search::prover::Prover;
-use crate::wording::listed;
 
 /// The proposer of liveness proofs, with the last failure of each liveness theorem.
 #[derive(Default)]

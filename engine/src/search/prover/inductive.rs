@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
 use solver::discharge::Round;
+use untyped::inductive_subset::{self, Answer};
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, InvariantGroup, Leaf, Premises, Subject};
 use vcgen::expr;
@@ -13,7 +14,6 @@ use vcgen::obligation::ObligationIdx;
 
 use crate::event::{Event, Phase};
 use crate::resources::timed;
-use crate::search::inductive_subset::{self, Answer};
 use crate::search::pool::{Assumptions, GoalId, Origin, Progress};
 use crate::search::prover::Prover;
 

@@ -14,12 +14,11 @@ use solver::backend::{Limits, UnknownReason};
 use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, Premises};
 use vcgen::lower::budget as rlimits;
-use vcgen::obligation::{Effort as Worth, Hypothesis, ObligationIdx, ObligationKind, Source};
+use vcgen::obligation::{Effort as Worth, Hypothesis, ObligationIdx, ObligationKind, STUTTERS, Source};
 
 use crate::attempt::{Attempt, AttemptContext, Finding, Solving, Withdrawn, attempt};
 use crate::event::{Event, Phase};
 use crate::evidence::search::SearchEffort;
-use crate::imported;
 use crate::resources::timed;
 use crate::search::alternatives::Alternatives;
 use crate::search::pool::{GoalId, Progress, Status};
@@ -27,7 +26,7 @@ use crate::search::prover::Prover;
 use crate::search::prover::counterexamples::Triage;
 use crate::select::Selection;
 use crate::vacuity::witness::taken_in_model;
-use crate::verdict;
+use crate::{imported, statuses};
 
 /// The number of obligations in the first batch, if a derivation is given up at its first failure.
 const FIRST_BATCH: usize = 8;
@@ -150,7 +149,7 @@ impl Prover<'_> {
     /// The selected obligations of the chosen alternative, without the helper lemmas that it only offers.
     pub(in crate::search) fn required_obligations(&self, id: DerivationId) -> BTreeSet<ObligationIdx> {
         let Alternatives { tree, plan, selection, .. } = self.alternatives(id);
-        verdict::required_obligations(tree, selection, plan, &self.pool.progress[&id].choice)
+        statuses::required_obligations(tree, selection, plan, &self.pool.progress[&id].choice)
     }
 
     /// The attempted obligations of the chosen alternative that are not proved.
@@ -188,7 +187,9 @@ impl Prover<'_> {
             self.attempt_choices(&active, effort)?;
             let mut advanced = Vec::new();
             for id in active {
-                if !self.judge(id, effort.round)? && self.advance(id) {
+                if self.judge(id, effort.round)? {
+                    self.prefer_stuttering(id, effort.round)?;
+                } else if self.advance(id) {
                     advanced.push(id);
                 }
             }
@@ -199,6 +200,33 @@ impl Prover<'_> {
         for id in ids {
             let progress = self.pool.progress.entry(*id).or_default();
             progress.is_cut_off = is_over && progress.status < Status::Complete;
+        }
+        Ok(())
+    }
+
+    /// Changes the proof that a branch simulates an abstract action into one that it stutters, where the cheap round finds
+    /// one. The first kind assumes that the abstract state changes, so it holds of such a branch for any action and
+    /// arguments.
+    fn prefer_stuttering(&mut self, id: DerivationId, round: Round) -> Result<()> {
+        let choice = self.pool.progress[&id].choice.clone();
+        let Alternatives { plan, selection, .. } = self.alternatives(id);
+        if !selection.selects_theorem(&plan.name) {
+            return Ok(());
+        }
+
+        let parts = plan.alternatives[choice.alternative].parts.clone();
+        for (position, (part, chosen)) in parts.iter().zip(choice.candidates).enumerate() {
+            let stutters = part.candidates.iter().position(|it| it.name == STUTTERS);
+            let Some(stutters) = stutters.filter(|it| *it > chosen && !self.is_over()) else { continue };
+            let obligations: BTreeSet<_> = part.candidates[stutters].obligations.iter().copied().collect();
+            self.attempt(&obligations, Round::Cheap, AttemptOptions::HURRIED)?;
+
+            self.pool.progress.entry(id).or_default().choice.candidates[position] = stutters;
+            if !self.judge(id, round)? {
+                self.pool.progress.entry(id).or_default().choice.candidates[position] = chosen;
+                self.pool.attempts.retain(|idx, _| !obligations.contains(idx));
+                self.judge(id, round)?;
+            }
         }
         Ok(())
     }
@@ -278,7 +306,7 @@ impl Prover<'_> {
         }
         let owner = self.pool.decomposition.derivations().iter().find(|it| it.extent.contains(idx));
         let tree = &self.pool.decomposition.tree;
-        verdict::is_selected_in(tree, selection, owner.map(|it| &it.plan), idx)
+        statuses::is_selected_in(tree, selection, owner.map(|it| &it.plan), idx)
     }
 
     /// Whether an obligation has yet to get a round.

@@ -8,7 +8,7 @@ mod adoption;
 mod failures;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::Result;
@@ -36,6 +36,8 @@ const CALL_TIME: Duration = Duration::from_secs(3);
 pub(in crate::search) struct Untyped {
     /// Each proof, with the implicit assumptions that it uses.
     pub(in crate::search) proofs: BTreeMap<GoalId, (Proof, Assumptions)>,
+    /// The queries of the reported proofs, by the id of the obligation.
+    pub(in crate::search) adopted_queries: BTreeMap<String, Arc<kernel::Query>>,
     failures: BTreeMap<GoalId, Failure>,
     /// The open goals about each specification, if they have been listed.
     pub(in crate::search) open_goals: Vec<OpenInduction>,

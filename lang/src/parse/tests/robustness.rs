@@ -3,6 +3,9 @@
 #[path = "../../../benches/parse/shapes.rs"]
 mod shapes;
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
+
 use super::{codes, module};
 use crate::diag::Diagnostic;
 use crate::print;
@@ -109,13 +112,8 @@ fn a_spec_may_be_cut_anywhere() {
 
 #[test]
 fn tokens_may_change_places() {
-    let mut seed = 7_u64;
-    let mut below = |n: usize| {
-        seed ^= seed << 13;
-        seed ^= seed >> 7;
-        seed ^= seed << 17;
-        usize::try_from(seed % n as u64).unwrap()
-    };
+    let mut random = SplitMix64::seed_from_u64(7);
+    let mut below = |n: usize| random.random_range(0..n);
     for text in [SAMPLE, &SPEC[..SPEC.len() / 3]] {
         let words: Vec<&str> = text.split_inclusive([' ', '\n', '(', ')', ',']).collect();
         for _ in 0..200 {

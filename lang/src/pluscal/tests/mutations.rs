@@ -1,5 +1,8 @@
 //! Tests that edited algorithms cause no panic, and that their results keep the translator's promises.
 
+use rand::{RngExt as _, SeedableRng as _};
+use rand_xoshiro::SplitMix64;
+
 use super::{file, module};
 use crate::pluscal::lexer::tokenize;
 use crate::pluscal::{Options, Origins, is_current, parse_modules, translate};
@@ -93,11 +96,8 @@ fn exercise(text: &str) -> bool {
 
 #[test]
 fn mutated_algorithms() {
-    let mut state = 0x2545_f491_4f6c_dd1d_u64;
-    let mut random = |bound: usize| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        usize::try_from(state >> 33).unwrap() % bound
-    };
+    let mut generator = SplitMix64::seed_from_u64(0);
+    let mut random = |bound: usize| generator.random_range(0..bound);
 
     let mut n_translated = 0;
     for round in 0..1000 {

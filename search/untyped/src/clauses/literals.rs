@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use fixedbitset::FixedBitSet;
+
 use super::scopes::{Column, Scope};
 use super::values::{Id, Values};
 use crate::types::shape::Variant;
@@ -12,29 +14,31 @@ const MAX_LITERALS: usize = 2_000;
 
 /// A set of rows.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct Rows(Vec<u64>);
+pub(super) struct Rows(FixedBitSet);
 
 impl Rows {
     pub(super) fn of(n_rows: usize, test: impl Fn(usize) -> bool) -> Self {
-        let mut words = vec![0; n_rows.div_ceil(64)];
-        (0..n_rows).for_each(|row| words[row / 64] |= u64::from(test(row)) << (row % 64));
-        Self(words)
+        let mut rows = FixedBitSet::with_capacity(n_rows);
+        rows.extend((0..n_rows).filter(|row| test(*row)));
+        Self(rows)
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.0.iter().all(|it| *it == 0)
+        self.0.is_clear()
     }
 
     pub(super) fn contains(&self, row: usize) -> bool {
-        self.0[row / 64] >> (row % 64) & 1 == 1
+        self.0.contains(row)
     }
 
     pub(super) fn is_subset(&self, other: &Self) -> bool {
-        self.0.iter().zip(&other.0).all(|(a, b)| a & !b == 0)
+        self.0.is_subset(&other.0)
     }
 
     pub(super) fn without(&self, other: &Self) -> Self {
-        Self(self.0.iter().zip(&other.0).map(|(a, b)| a & !b).collect())
+        let mut rest = self.0.clone();
+        rest.difference_with(&other.0);
+        Self(rest)
     }
 }
 

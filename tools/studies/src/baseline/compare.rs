@@ -14,8 +14,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::exit::ExitStatus;
 use serde::Serialize;
+use verdict::exit::ExitStatus;
 
 use super::matching::{Matching, Resplit, match_baselines};
 use super::{Baseline, Entry, ProofMethod, Theorem};

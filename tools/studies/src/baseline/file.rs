@@ -10,8 +10,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow};
-use engine::files::{self, WriteMode};
 use engine::search::stored::StoredProof;
+use project::files::{self, WriteMode};
 use serde::de::DeserializeOwned;
 use thiserror::Error;
 
@@ -64,8 +64,8 @@ pub fn read(path: &Path) -> Result<Baseline> {
             return Err(error).with_context(|| format!("cannot read the baseline `{}`", path.display()));
         }
     };
-    let text = String::from_utf8(bytes)
-        .map_err(|_| anyhow!("`{}` is not a baseline: it is not UTF-8 text", path.display()))?;
+    let text =
+        lang::decode::data(&bytes).with_context(|| format!("`{}` is not a baseline", path.display()))?;
     parse(&text).with_context(|| format!("cannot use the baseline `{}`", path.display()))
 }
 

@@ -1,6 +1,6 @@
 //! The further conditions of `baseline check`: a limit on growth, no lost confirmation, and a comparable baseline.
 
-use engine::wording::listed;
+use verdict::wording::listed;
 
 use super::compare::{Comparison, Finding, Kind, Level, Thresholds, compare, ratio};
 use super::{Baseline, Theorem};
@@ -127,8 +127,8 @@ fn missing_records(old: &Baseline, new: &Baseline) -> Vec<Finding> {
 
 #[cfg(test)]
 mod tests {
-    use engine::scope::Scope;
     use engine::search::stored::StoredProof;
+    use verdict::scope::Scope;
 
     use super::*;
 

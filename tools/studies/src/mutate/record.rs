@@ -9,10 +9,10 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use engine::attempt::Solving;
-use engine::files::{self, InputKind, OutputFile, WriteMode};
 use engine::identity;
 use indexmap::IndexMap;
 use lang::source::SourceMap;
+use project::files::{self, InputKind, OutputFile, WriteMode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

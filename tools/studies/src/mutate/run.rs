@@ -16,22 +16,21 @@ use std::sync::Arc;
 
 use anyhow::Result;
 use engine::attempt::Solving;
-use engine::driver::{self, exit};
-use engine::driver::{Front, Run, Until};
+use engine::driver::{self, Front, Run, Until, search_status};
 use engine::event::Event;
-use engine::exit::ExitStatus;
 use engine::load::LoadedModule;
 use engine::model::ConfiguredModel;
-use engine::resources::StageTimes;
 use engine::search::stored::StoredProof;
 use engine::select::Selection;
-use engine::verdict::ObligationVerdict;
+use engine::statuses::ObligationVerdict;
 use indexmap::IndexSet;
 use lang::ast;
 use lang::source::SourceMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use solver::backend::Backend;
+use verdict::exit::ExitStatus;
+use verdict::times::StageTimes;
 
 use self::reason::describe_outcome;
 use self::spec::final_property_indices;
@@ -124,6 +123,8 @@ struct MutantInputs {
     model: Option<ConfiguredModel>,
     /// The invariants and liveness arguments with which the spec is proved.
     stored: StoredProof,
+    /// Whether the kernel has found a part of that proof.
+    uses_kernel: bool,
     /// The root, then the modules that it refers to.
     modules: Vec<ast::Module>,
 }
@@ -148,6 +149,7 @@ pub fn prepare_target(
         sources: loaded.sources.clone(),
         model: loaded.model.as_ref().map(ConfiguredModel::for_mutant),
         stored: StoredProof::default(),
+        uses_kernel: false,
         modules: std::iter::once(&loaded.root).chain(&loaded.library).cloned().collect(),
     };
     let front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
@@ -166,12 +168,16 @@ pub fn prepare_target(
         driver::prove(front, &Selection::default(), solving)
     };
 
-    let mut run = prove(&inputs.stored, &solving)?;
-    if exit(&run) == ExitStatus::Undecided {
+    let mut run = prove(&inputs.stored, &solving.sorted_only())?;
+    if run.has_open_theorem() {
         // The mutants get the proof that a search finds for the spec, but no search of their own.
-        let searched = prove(&inputs.stored, &options.solving)?;
+        // `--rlimit` is the budget of a mutant, and would turn the kernel's search off.
+        let unlimited = Solving { rlimit: None, ..options.solving };
+        let searched =
+            driver::prove_for_study(front.without_obligations(), &Selection::default(), &unlimited)?;
+        inputs.uses_kernel = !searched.untyped_theorems().is_empty();
         inputs.stored = searched.proof.map_or_default(|proof| proof.stored);
-        run = prove(&inputs.stored, &solving)?;
+        run = prove(&inputs.stored, &if inputs.uses_kernel { solving } else { solving.sorted_only() })?;
     }
 
     let mut subject = MutationTarget { run, mutants: Vec::new(), n_ill_formed: 0, n_duplicates: 0, inputs };
@@ -264,13 +270,19 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
             inner: backend(options, worker_idx),
         })
     };
-    let observe_event = |event: Event<'_>| watch.observe(event);
+    // The kernel may prove what has failed with sorts.
+    let observe_event = |event: Event<'_>| {
+        if !inputs.uses_kernel {
+            watch.observe(event);
+        }
+    };
     // Invariant inference and retries are off: if they could rescue a mutant, its first failure would mean
     // nothing.
     let solving = Solving {
         n_workers: 1,
         backends: &make_backend,
         on_event: &observe_event,
+        may_prove_untyped: inputs.uses_kernel,
         may_redecompose: false,
         may_retry: false,
         ..options.solving
@@ -282,7 +294,7 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
     if options.solving.stop.is_set() {
         return None;
     }
-    let outcome = match exit(&run) {
+    let outcome = match search_status(&run) {
         ExitStatus::Proved if driver::is_verified(&run) => Fate::Survives,
         // The proof fails with a confirmed counterexample to induction, whether or not its state is
         // reachable.

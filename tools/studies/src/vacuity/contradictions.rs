@@ -7,11 +7,11 @@
 use engine::driver::Proof;
 use engine::unfinished::is_untried;
 use engine::vacuity::contradiction::{Contradiction, ContradictionPremise, PremiseKind};
-use engine::verdict::VacuityVerdict;
-use engine::wording::listed;
 use lang::diag::{Code, Diagnostic};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{VacuityCheck, VacuitySubject};
+use verdict::obligation::VacuityVerdict;
+use verdict::wording::listed;
 
 /// The diagnostic of each vacuity check, if any. Each contradiction is reported only once.
 pub fn diagnostics_by_check(decomposition: &Decomposition, proof: &Proof) -> Vec<Option<Diagnostic>> {

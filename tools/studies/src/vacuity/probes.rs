@@ -11,12 +11,12 @@ use engine::driver::Run;
 use engine::select::Selection;
 use engine::vacuity::conjunct_name;
 use engine::vacuity::solve::{MinimizedCore, is_provable, minimize_hypotheses};
-use engine::wording::listed;
 use lang::diag::{Code, Diagnostic};
 use solver::discharge::Job;
 use vcgen::decompose::probes::{EnclosingCondition, Probe, ProbeKind, probes};
 use vcgen::obligation::{Hypothesis, Obligation, Source};
 use vcgen::program::Program;
+use verdict::wording::listed;
 
 use super::{VacuityKind, VacuityResult, VacuityRow, interpret_non_unsat, new_row};
 

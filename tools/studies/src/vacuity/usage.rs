@@ -10,13 +10,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use engine::attempt::Finding;
 use engine::driver::{Proof, Run};
-use engine::verdict::TheoremStatus;
-use engine::wording::listed;
 use lang::ast::{self, UnitKind};
 use lang::diag::{Code, Diagnostic};
 use lang::typed::FactKind;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Conjunct, NodeId, ObligationIdx, ProofTree, Source};
+use verdict::theorem::TheoremStatus;
+use verdict::wording::listed;
 
 use super::{VacuityKind, VacuityResult, VacuityRow, new_row};
 

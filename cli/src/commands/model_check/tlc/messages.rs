@@ -135,7 +135,7 @@ impl Console {
         self.message(code::VERSION, &format!("paxprove {}, in place of TLC", env!("CARGO_PKG_VERSION")));
         let workers = args
             .jobs
-            .map_or_else(|| "all cores".to_owned(), |n| engine::wording::counted(n.into(), "worker"));
+            .map_or_else(|| "all cores".to_owned(), |n| verdict::wording::counted(n.into(), "worker"));
         let (code, mode) = match args.walks {
             Some(_) => (code::MODE_SIMULATION, "Random Simulation"),
             None if args.depth_first => (code::MODE_SEARCH, "depth-first search Model-Checking"),

@@ -4,9 +4,9 @@ use std::sync::atomic::Ordering;
 
 use anyhow::Result;
 use checker::{Confirmation, Limit, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind};
-use engine::files;
 use engine::load::JAVA_OVERRIDE;
-use report::text::render_diagnostics;
+use project::files;
+use report::diagnostics::render_diagnostics;
 
 use super::arguments::Invocation;
 use super::messages::{Console, code, now};

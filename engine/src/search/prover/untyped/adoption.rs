@@ -56,6 +56,10 @@ impl Prover<'_> {
 
             let obligations =
                 self.record_attempts(goal, id, new.iter().map(|it| (it.core.clone(), it.rlimit)));
+            for (proved, idx) in new.iter().zip(&obligations) {
+                let id = self.pool.decomposition.tree.obligations[*idx].id.clone();
+                self.untyped.adopted_queries.extend(proved.query.clone().map(|query| (id, query)));
+            }
             recorded.extend(new.into_iter().cloned().zip(obligations));
             if self.judge(id, Round::Full)? {
                 self.pool.record_proof(id);

@@ -10,12 +10,12 @@ use untyped::Failure;
 use vcgen::decompose::{DerivationId, Premises, UntypedProof};
 use vcgen::expr::visit_reachable;
 use vcgen::obligation::ObligationIdx;
+use verdict::wording::listed;
 
 use crate::search::OPEN_STEPS;
 use crate::search::plan::Explanation;
 use crate::search::pool::{GoalId, Progress, Status};
 use crate::search::prover::Prover;
-use crate::wording::listed;
 
 impl Prover<'_> {
     /// A derivation that names the open step of a property of a model, unless the sorted one shows an obstacle to its proof.

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use engine::driver::needed;
-use engine::driver::{Proof, Run};
-use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use engine::driver::{Proof, Run, needed};
+use engine::statuses::ObligationVerdict;
 use solver::backend::UnknownReason;
 use vcgen::obligation::{ProofTree, VacuitySubject};
+use verdict::obligation::VacuityVerdict;
+use verdict::theorem::TheoremStatus;
 
 use super::Fate;
 

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use indexmap::IndexMap;
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
+use solver::script::Script;
 use vcgen::vc::{Stage, Vc};
 
 /// The solver results of a run, by verification condition and stage.
@@ -64,6 +65,10 @@ impl Backend for Recorder {
         }
         Ok(check)
     }
+
+    fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        self.inner.check_script(script, limits)
+    }
 }
 
 /// A backend wrapper that answers from the table where it can. Once `is_enough` is set, it skips all queries.
@@ -83,5 +88,9 @@ impl Backend for Replayer {
             return Ok(check);
         }
         self.inner.check(vc, stage, limits)
+    }
+
+    fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        self.inner.check_script(script, limits)
     }
 }

@@ -1,0 +1,333 @@
+//! Searches for steps that the kernel accepts, following the outline of the prover's proof, and records them
+//! as a certificate. A *step* here is the application of one proof rule to a theorem, assumption or recursive
+//! definition.
+
+use std::collections::BTreeSet;
+
+use indexmap::IndexSet;
+use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
+use kernel::check::{Checker, Kernel, LoadError, Report};
+use kernel::{Advisor, Solver, Source};
+use untyped::inductive_subset::{self, Answer};
+use untyped::triggers::Selective;
+
+use crate::advisor::{Portfolio, Repetition};
+use crate::cores::Cores;
+use crate::outline::{Method, Origin, Outline, TheoremOutline};
+
+/// A certificate with the kernel's report on it, or why the kernel cannot read the module.
+pub type Found = Result<(Certificate, Report), LoadError>;
+
+/// Finds a certificate for the module of the last outline.
+pub fn search(source: &Source, outlines: &[Outline], solver: &dyn Solver) -> Found {
+    // The prover prints formulas with names that may be out of scope. Those formulas are dropped.
+    let mut rejected: BTreeSet<String> = BTreeSet::new();
+    loop {
+        match search_without(source, outlines, solver, &rejected) {
+            Err(error) if error.formulas.iter().any(|formula| !rejected.contains(formula)) => {
+                rejected.extend(error.formulas);
+            }
+            result => return result,
+        }
+    }
+}
+
+/// One round of [`search`], which avoids the `rejected` formulas.
+fn search_without(
+    source: &Source,
+    outlines: &[Outline],
+    solver: &dyn Solver,
+    rejected: &BTreeSet<String>,
+) -> Found {
+    let usable = |formulas: &[String]| {
+        formulas.iter().filter(|it| !rejected.contains(*it)).cloned().collect::<Vec<_>>()
+    };
+    let assumptions = outlines.iter().map(|outline| (outline.module.clone(), usable(&outline.assumptions)));
+    let mut kernel = Kernel::new(source, assumptions.collect(), solver, &Selective);
+    for outline in outlines {
+        kernel.module(&outline.module, &usable(&formulas(outline)), &mut |_| {})?;
+    }
+    let (mut modules, mut report) = (Vec::new(), Report::default());
+    for outline in outlines {
+        let mut steps = Vec::new();
+        report = kernel.module(&outline.module, &usable(&formulas(outline)), &mut |checker| {
+            let mut search = Search {
+                checker,
+                solver,
+                outline,
+                rejected,
+                steps: Vec::new(),
+                done: BTreeSet::new(),
+                tried: BTreeSet::new(),
+            };
+            search.module();
+            if outline.module == source.root.name.text {
+                search.written_proofs(source);
+            }
+            steps = search.steps;
+        })?;
+        modules.push(ModuleProof {
+            module: outline.module.clone(),
+            assumptions: usable(&outline.assumptions),
+            steps,
+        });
+    }
+    Ok((Certificate { paxprove_certificate: FORMAT, modules }, report))
+}
+
+/// All formulas that a step for this module may mention.
+fn formulas(outline: &Outline) -> Vec<String> {
+    let mut all: BTreeSet<&String> = outline.type_invariants.iter().collect();
+    all.extend(outline.recursions.iter().flat_map(|(_, measures)| measures));
+    all.extend(outline.postconditions.iter().flat_map(|(_, formulas)| formulas));
+    for theorem in &outline.theorems {
+        all.extend(theorem.inferred.iter().flatten().chain(&theorem.measures));
+        all.extend(theorem.untyped.iter().flat_map(|it| it.formulas.iter().chain(it.invariants())));
+        all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
+        all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
+    }
+    outline.added_sums.iter().map(|(_, definition)| definition).chain(all).cloned().collect()
+}
+
+/// The state of the search in one module.
+struct Search<'a, 'k> {
+    checker: &'a mut Checker<'k>,
+    solver: &'a dyn Solver,
+    outline: &'a Outline,
+    rejected: &'a BTreeSet<String>,
+    steps: Vec<Step>,
+    /// The theorems and assumptions of instantiated modules that are confirmed.
+    done: BTreeSet<String>,
+    /// The auxiliary invariants that have been tried, with their specifications.
+    tried: BTreeSet<(Option<usize>, String)>,
+}
+
+/// The names of the conjuncts that a failed step left unproved.
+type Open = BTreeSet<String>;
+
+impl Search<'_, '_> {
+    fn module(&mut self) {
+        let outline = self.outline;
+        if outline.theorems.is_empty() {
+            return;
+        }
+
+        let no_cores = Cores::default();
+        let brief = Portfolio {
+            cores: &no_cores,
+            witnesses: &[],
+            labels: &outline.labels,
+            later_facts: None,
+            is_brief: true,
+        };
+        for (name, definition) in &outline.added_sums {
+            let _ = self.step(name, Rule::Sum, std::slice::from_ref(definition), brief);
+        }
+        let is_written = |(name, _): &&(String, _)| outline.added_sums.iter().all(|(added, _)| added != name);
+        for (name, measures) in outline.recursions.iter().filter(is_written).collect::<IndexSet<_>>() {
+            // The defining equation of a sum over a set would only unfold it without end.
+            let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
+            let _ = is_sum && outline.sums_over_sets.contains(name)
+                || measures.iter().any(|measure| {
+                    self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
+                });
+        }
+
+        for (name, formulas) in &outline.postconditions {
+            let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
+        }
+
+        // The theorems of extended modules come first, so that the module's own lemmas do not crowd their queries.
+        // Repetitions are cheap, so the needed ones come first, with the lemmas that they may use. Other theorems keep
+        // their order, since each becomes a hypothesis of the next.
+        // Liveness theorems fail most often, so they come last, unless others need them.
+        let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
+        let mut theorems: Vec<&TheoremOutline> =
+            outline.theorems.iter().filter(|it| it.method != Method::Steps).collect();
+        let is_extended = |theorem: &TheoremOutline| {
+            let uses_it =
+                |other: &TheoremOutline| other.origin != Origin::Root && other.uses.contains(&theorem.name);
+            theorem.origin != Origin::Root || outline.theorems.iter().any(uses_it)
+        };
+        theorems.sort_by_key(|it| {
+            (
+                !is_extended(it),
+                it.is_temporal && !it.needs_repetition,
+                !it.tactics.is_empty() && !is_used(&it.name),
+            )
+        });
+
+        let mut unconfirmed = BTreeSet::new();
+        for theorem in theorems {
+            if theorem.uses_instance {
+                self.instances();
+            }
+            // Without a theorem that the prover used, many goals would exhaust the whole portfolio.
+            let is_brief = !theorem.uses.is_disjoint(&unconfirmed);
+            let later_facts = (theorem.origin != Origin::Root).then_some(&outline.own_facts);
+            let portfolio = Portfolio {
+                cores: &theorem.cores,
+                witnesses: &theorem.witnesses,
+                later_facts,
+                is_brief,
+                ..brief
+            };
+            if self.repeat(theorem, portfolio) {
+                continue;
+            }
+            if theorem.is_temporal {
+                self.temporal(theorem, portfolio);
+            } else {
+                self.lemma(theorem, portfolio);
+            }
+            let is_its_step = |it: &Step| it.subject == theorem.name && it.rule != Rule::AuxiliaryInduction;
+            if !self.steps.last().is_some_and(is_its_step) {
+                unconfirmed.insert(theorem.name.clone());
+            }
+        }
+    }
+
+    /// Deduces the theorems whose written proofs have not confirmed them, because they cite theorems that had no such
+    /// proof. Those are confirmed by now.
+    fn written_proofs(&mut self, source: &Source) {
+        let Outline { module, theorems, labels, .. } = self.outline;
+        let is_open = |it: &&TheoremOutline| {
+            source.proved.get(module).into_iter().flatten().all(|(name, _)| *name != it.name)
+        };
+        for theorem in theorems.iter().filter(|it| it.method == Method::Steps).filter(is_open) {
+            let brief = Portfolio {
+                cores: &theorem.cores,
+                witnesses: &[],
+                labels,
+                later_facts: None,
+                is_brief: true,
+            };
+            let _ = self.step(&theorem.name, Rule::Deduction, &[], brief);
+        }
+    }
+
+    /// Confirms the assumptions of instantiated modules, and then imports their theorems.
+    fn instances(&mut self) {
+        let mut inherited = self.checker.inherited();
+        inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
+        let Outline { instance_cores, labels, .. } = self.outline;
+        let portfolio =
+            Portfolio { cores: instance_cores, witnesses: &[], labels, later_facts: None, is_brief: false };
+        for (name, is_theorem) in inherited {
+            let rule = if is_theorem { Rule::Instantiation } else { Rule::Deduction };
+            if !self.done.contains(&name) && self.step(&name, rule, &[], portfolio).is_ok() {
+                self.done.insert(name);
+            }
+        }
+    }
+
+    fn lemma(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
+        let name = &theorem.name;
+        let mut measures = theorem.measures.iter().filter(|_| theorem.method == Method::Induction);
+        let brief =
+            Portfolio { is_brief: portfolio.is_brief || theorem.method == Method::Induction, ..portfolio };
+        if measures.any(|it| self.step(name, Rule::WellFounded, std::slice::from_ref(it), portfolio).is_ok())
+            || self.step(name, Rule::Deduction, &[], brief).is_ok()
+        {
+            return;
+        }
+        let types = self.usable(&self.outline.type_invariants);
+        if theorem.has_type_premises && !types.is_empty() {
+            let _ = self.step(name, Rule::Deduction, &types, portfolio);
+        }
+    }
+
+    fn temporal(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
+        let name = &theorem.name;
+        for group in &theorem.inferred {
+            let mut group = self.usable(group);
+            group.retain(|formula| self.tried.insert((theorem.specification, formula.clone())));
+            self.apply_to_subset(name, Rule::AuxiliaryInduction, group, portfolio);
+        }
+        let rule = if theorem.method == Method::Consequence { Rule::Deduction } else { Rule::Induction };
+        if self.step(name, rule, &[], portfolio).is_ok() {
+            return;
+        }
+        // The missing facts may be type invariants, which the prover gets from its sorts. They may be
+        // inductive only together with the theorem.
+        let is_known = |formula: &String| {
+            self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula))
+        };
+        let mut types = self.usable(&self.outline.type_invariants);
+        types.retain(|formula| !is_known(formula));
+        if rule == Rule::Induction && !types.is_empty() {
+            self.apply_to_subset(name, rule, types, portfolio);
+        } else if self.apply_to_subset(name, Rule::AuxiliaryInduction, types, portfolio) {
+            let _ = self.step(name, rule, &[], portfolio);
+        }
+    }
+
+    /// Applies a rule with the candidate invariants, and drops those that it cannot prove until the
+    /// rest succeed. Returns whether any did.
+    fn apply_to_subset(
+        &mut self,
+        name: &str,
+        rule: Rule,
+        mut candidates: Vec<String>,
+        portfolio: Portfolio<'_>,
+    ) -> bool {
+        let ask_kernel = |candidates: &[String]| {
+            let Err(open) = self.step(name, rule, candidates, portfolio) else {
+                return Ok(Answer::Inductive);
+            };
+            let is_open = |position: &usize| open.contains(&format!("({})", candidates[*position]));
+            let failed: BTreeSet<usize> = (0..candidates.len()).filter(is_open).collect();
+            // Any other open conjunct is one of the theorem itself.
+            Ok(if failed.len() < open.len() { Answer::Unknown } else { Answer::failed(failed) })
+        };
+        let Ok(outcome) = inductive_subset::find::<_, _, !>(&mut candidates, |_| false, ask_kernel);
+        outcome.is_inductive
+    }
+
+    fn usable(&self, formulas: &[String]) -> Vec<String> {
+        formulas.iter().filter(|it| !self.rejected.contains(*it)).cloned().collect()
+    }
+
+    /// Applies a rule, and records the step if the kernel accepts it.
+    fn step(
+        &mut self,
+        subject: &str,
+        rule: Rule,
+        formulas: &[String],
+        portfolio: Portfolio<'_>,
+    ) -> Result<(), Open> {
+        if self.solver.is_exhausted() {
+            return Err(Open::new());
+        }
+
+        let is_main = matches!(rule, Rule::Induction | Rule::Deduction);
+        let theorem = self.outline.theorems.iter().find(|it| is_main && it.name == subject);
+        let liveness = theorem.map_or_default(|it| it.tactics.clone());
+        self.apply(Step { liveness, ..Step::new(subject, rule, formulas.to_vec()) }, &portfolio)
+    }
+
+    /// Repeats the untyped proof of a theorem. Returns whether that succeeds.
+    fn repeat(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) -> bool {
+        for step in &theorem.untyped {
+            let is_known = |it: &Step| {
+                (it.rule, &it.subject, &it.formulas) == (step.rule, &step.subject, &step.formulas)
+            };
+            if !self.steps.iter().any(is_known) && self.apply(step.clone(), &Repetition(&step.hints)).is_err()
+            {
+                return false;
+            }
+        }
+        !theorem.untyped.is_empty() && self.step(&theorem.name, Rule::Deduction, &[], portfolio).is_ok()
+    }
+
+    fn apply(&mut self, step: Step, advisor: &dyn Advisor) -> Result<(), Open> {
+        let Step { subject, rule, .. } = &step;
+        let discharged = self.checker.step(&step, advisor).map_err(|_| Open::new())?;
+        tracing::debug!(subject, ?rule, n_goals = discharged.n_goals, open = ?discharged.open, "kernel step");
+        if !discharged.open.is_empty() {
+            return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());
+        }
+        self.steps.push(Step { hints: discharged.hints, ..step });
+        Ok(())
+    }
+}

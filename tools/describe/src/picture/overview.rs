@@ -1,0 +1,310 @@
+//! The summary sections of the HTML report: statistics, theorems, actions, the most expensive obligations,
+//! and assumptions.
+//!
+//! A mark is the result of an obligation: its proof method, or the way in which it failed. A theorem needs
+//! all of its attempted obligations except unused helper lemmas, which the prover generates.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use engine::driver::{Run, needed};
+use engine::scope::Scopes;
+use engine::{identity, imported};
+use indexmap::IndexMap;
+use lang::ids::Id;
+use lang::source::Span;
+use lang::typed::{FactKind, Inherited};
+use report::json::millis;
+use serde::Serialize;
+use studies::size;
+use vcgen::obligation::{ObligationIdx, TheoremPlan};
+use verdict::Verdict;
+use verdict::gate::Passage;
+use verdict::obligation::VacuityVerdict;
+use verdict::theorem::TheoremStatus;
+
+use super::mark::{Mark, marks};
+use super::texts::{declaration, source_excerpt};
+use super::tree::{StatusBadge, status_class};
+use crate::assumptions::assumptions_for_html;
+use crate::record::obligations::group_heading;
+use crate::record::theorems::simulated_steps;
+
+/// Number of obligations listed as the most expensive.
+const N_COSTLIEST: usize = 12;
+
+/// Summary statistics of a run.
+#[derive(Clone, Debug, Serialize)]
+pub struct Statistics {
+    /// The number of theorems.
+    pub n_theorems: usize,
+    /// The number of proved theorems.
+    pub n_theorems_proved: usize,
+    /// The number of obligations that the theorems need.
+    pub n_obligations: usize,
+    /// The number of needed obligations with each mark.
+    pub tally: BTreeMap<Mark, usize>,
+    /// Resource units spent on the needed obligations.
+    pub rlimit: u64,
+    /// Milliseconds of wall time of the whole run.
+    pub time_ms: f64,
+    /// The number of selected vacuity checks.
+    pub n_checks: usize,
+    /// The number of vacuity checks that found a contradiction.
+    pub n_contradictory: usize,
+    /// The number of `BY` hints in the module's proofs.
+    pub n_hints: usize,
+    /// Lines of proof text in the module.
+    pub n_proof_lines: usize,
+    /// The version of the program.
+    pub tool: String,
+    /// The version of the solver.
+    pub solver: String,
+}
+
+/// A theorem.
+#[derive(Clone, Debug, Serialize)]
+pub struct Theorem {
+    /// The name of the theorem.
+    pub name: String,
+    /// The path of its node in the tree.
+    pub path: String,
+    /// The status of the theorem.
+    pub standing: StatusBadge,
+    /// The sizes for which it is proved.
+    pub scope: Option<String>,
+    /// The source text of the statement.
+    pub text: String,
+    /// The line number.
+    pub line: usize,
+    /// The proof rule that succeeded or came closest.
+    pub by: Option<String>,
+    /// The number of obligations that the theorem needs.
+    pub n_obligations: usize,
+    /// Resource units spent on those obligations.
+    pub rlimit: u64,
+    /// The facts that the proof uses directly.
+    pub uses: Vec<String>,
+    /// The unproved facts that the theorem depends on.
+    pub blocked_on: Vec<String>,
+    /// For a refinement, each action with the abstract step that it simulates.
+    pub simulates: Vec<(String, String)>,
+}
+
+/// An action with its source text.
+#[derive(Clone, Debug, Serialize)]
+pub struct Action {
+    /// The name used in obligation ids.
+    pub name: String,
+    /// The source text of the definition.
+    pub text: String,
+}
+
+/// One of the most expensive obligations.
+#[derive(Clone, Debug, Serialize)]
+pub struct ExpensiveObligation {
+    /// The id of the obligation.
+    pub id: String,
+    /// The result.
+    pub mark: Mark,
+    /// Resource units.
+    pub rlimit: u64,
+    /// Milliseconds.
+    pub time_ms: f64,
+    /// The cost as a percentage of the highest cost.
+    pub percent: f64,
+}
+
+/// A fact that this run uses without proving it.
+#[derive(Clone, Debug, Serialize)]
+pub struct AssumedFact {
+    /// The kind of fact, such as `assumption`, `axiom` or `theorem without proof`.
+    pub kind: String,
+    /// The name of the fact.
+    pub name: String,
+    /// The statement.
+    pub text: String,
+    /// The source location or, for an implicit assumption, the theorems that need it.
+    pub place: String,
+    /// An explanatory remark.
+    pub remark: Option<String>,
+}
+
+/// Computes the summary statistics of a run.
+pub fn statistics(run: &Run) -> Option<Statistics> {
+    let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
+    let tree = &decomposition.tree;
+    let needed = needed(proof);
+    let marks = marks(tree, proof);
+    let mut tally: BTreeMap<Mark, usize> = BTreeMap::new();
+    for mark in needed.iter().filter_map(|idx| marks.get(idx)) {
+        *tally.entry(*mark).or_default() += 1;
+    }
+    let vacuity = &proof.verdicts.vacuity;
+    let is_proved = |status: &TheoremStatus| *status == TheoremStatus::Proved;
+    Some(Statistics {
+        n_theorems: tree.theorems.len(),
+        n_theorems_proved: proof.verdicts.theorems.iter().filter(|it| is_proved(&it.status)).count(),
+        n_obligations: needed.len(),
+        tally,
+        rlimit: needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|it| it.rlimit).sum(),
+        time_ms: millis(run.front.times.total()),
+        n_checks: vacuity.iter().filter(|it| !matches!(it, VacuityVerdict::NotSelected)).count(),
+        n_contradictory: vacuity
+            .iter()
+            .filter(|it| matches!(it, VacuityVerdict::Contradictory { .. }))
+            .count(),
+        n_hints: tree.theorems.iter().filter(|plan| plan.root).map(|plan| plan.hints).sum(),
+        n_proof_lines: size::size(&run.front).proof,
+        tool: identity::VERSION.to_owned(),
+        solver: identity::z3_version(),
+    })
+}
+
+/// The theorems of a run.
+pub fn theorems(run: &Run, judged: &Verdict) -> Vec<Theorem> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return Vec::new();
+    };
+    let (tree, scopes) = (&decomposition.tree, Scopes::of(run));
+    let one = |((plan, verdict), theorem): ((&TheoremPlan, &engine::statuses::TheoremVerdict), _)| {
+        let passage = judged.passage(theorem);
+        let statement = decomposition.program.module.facts[plan.fact].statement.span;
+        let attempts = verdict.needed.iter().filter_map(|idx| proof.attempts.get(idx));
+        let simulates = simulated_steps(proof, plan, verdict).into_iter();
+        Theorem {
+            name: plan.name.clone(),
+            path: tree.nodes[plan.node].path.clone(),
+            standing: StatusBadge {
+                word: if passage == Some(Passage::Confirmed) {
+                    "proved, confirmed"
+                } else {
+                    judged.label_of(theorem)
+                }
+                .to_owned(),
+                mood: if matches!(passage, Some(Passage::Refused(_))) {
+                    "open"
+                } else {
+                    status_class(&verdict.status)
+                },
+            },
+            scope: (scopes.as_ref().filter(|_| verdict.status == TheoremStatus::Proved))
+                .and_then(|scopes| Some(scopes.of_theorem(plan.fact)?.text())),
+            text: run.front.sources.text(statement).to_owned(),
+            line: run.front.sources.line_col(plan.span).0,
+            by: verdict.alternative.map(|idx| plan.alternatives[idx].name.clone()),
+            n_obligations: verdict.needed.len(),
+            rlimit: attempts.map(|attempt| attempt.rlimit).sum(),
+            uses: verdict.uses.iter().cloned().collect(),
+            blocked_on: match &verdict.status {
+                TheoremStatus::Blocked { on } => on.clone(),
+                TheoremStatus::Proved
+                | TheoremStatus::Partial
+                | TheoremStatus::Refuted(_)
+                | TheoremStatus::NotProved(_)
+                | TheoremStatus::NoProof
+                | TheoremStatus::Assumed
+                | TheoremStatus::Vacuous
+                | TheoremStatus::NotSelected => Vec::new(),
+            },
+            simulates: simulates.map(|(branch, step)| (branch.to_owned(), step.to_owned())).collect(),
+        }
+    };
+    tree.theorems.iter().zip(&proof.verdicts.theorems).zip(judged.theorems()).map(one).collect()
+}
+
+/// The actions that the next-state relation was split into, in the order of their obligations.
+pub fn actions(run: &Run) -> Vec<Action> {
+    let Some(decomposition) = &run.front.decomposition else { return Vec::new() };
+    let mut found: IndexMap<String, Span> = IndexMap::new();
+    for obligation in &decomposition.tree.obligations {
+        if let Some(action) = obligation.action {
+            found.entry(group_heading(&obligation.kind)).or_insert(action);
+        }
+    }
+    let action = |(name, span): (String, Span)| {
+        let text = run.front.sources.text(declaration(&run.front, span)?);
+        Some(Action { name, text: text.trim_end().to_owned() })
+    };
+    found.into_iter().filter_map(action).collect()
+}
+
+/// The most expensive obligations that the theorems need.
+pub fn costliest(run: &Run) -> Vec<ExpensiveObligation> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return Vec::new();
+    };
+    let tree = &decomposition.tree;
+    let marks = marks(tree, proof);
+    let cost = |idx: &ObligationIdx| proof.attempts.get(idx).map_or(0, |attempt| attempt.rlimit);
+    let mut costliest: Vec<ObligationIdx> = needed(proof).into_iter().filter(|idx| cost(idx) > 0).collect();
+    costliest.sort_by_key(|idx| (Reverse(cost(idx)), idx.index()));
+    costliest.truncate(N_COSTLIEST);
+    let most = costliest.first().map_or(1, cost);
+    let one = |idx: &ObligationIdx| {
+        let (attempt, mark) = (proof.attempts.get(idx)?, marks.get(idx)?);
+        Some(ExpensiveObligation {
+            id: tree.obligations[*idx].id.clone(),
+            mark: *mark,
+            rlimit: attempt.rlimit,
+            time_ms: millis(attempt.time),
+            percent: percent(attempt.rlimit, most),
+        })
+    };
+    costliest.iter().filter_map(one).collect()
+}
+
+/// A ratio as a percentage with one decimal place.
+fn percent(part: u64, whole: u64) -> f64 {
+    let per_mille = part.saturating_mul(1000) / whole.max(1);
+    f64::from(u32::try_from(per_mille).unwrap_or(1000)) / 10.0
+}
+
+/// Lists the assumptions, axioms, implicit assumptions, omitted theorems and imported theorems.
+pub fn assumed(run: &Run) -> Vec<AssumedFact> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return Vec::new();
+    };
+    let sources = &run.front.sources;
+    let module = &decomposition.program.module;
+    let location = |span: Span| format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
+    let given = module.facts.iter().filter_map(|fact| {
+        let kind = match fact.kind {
+            FactKind::Assumption => "assumption",
+            FactKind::Axiom => "axiom",
+            FactKind::Theorem => return None,
+        };
+        Some(AssumedFact {
+            kind: kind.to_owned(),
+            name: fact.name.clone(),
+            text: source_excerpt(sources, fact.statement.span),
+            place: location(fact.span),
+            remark: None,
+        })
+    });
+    let omitted = decomposition.tree.theorems.iter().filter(|plan| plan.omitted).map(|plan| AssumedFact {
+        kind: "theorem without proof".to_owned(),
+        name: plan.name.clone(),
+        text: sources.text(module.facts[plan.fact].statement.span).to_owned(),
+        place: location(plan.span),
+        remark: Some("its proof is OMITTED, so theorems that depend on it do not count as proved".to_owned()),
+    });
+    let used = imported::used_theorems(decomposition, &proof.attempts).into_iter();
+    let inherited = used.map(|position| {
+        let theorem: &Inherited = &module.inherited[position];
+        let other = proof.imports.get(&theorem.module);
+        let is_proved = other.is_some_and(|other| other.proved.contains(&theorem.fact));
+        let cost = other.map_or_else(String::new, |other| {
+            format!(" with {} obligations, rlimit {}", other.n_obligations, other.rlimit)
+        });
+        let proved = if is_proved { "proved" } else { "NOT proved" };
+        AssumedFact {
+            kind: format!("theorem of module {}", theorem.module),
+            name: theorem.name(),
+            text: source_excerpt(sources, theorem.span),
+            place: location(theorem.span),
+            remark: Some(format!("{proved} in a run of that module{cost}")),
+        }
+    });
+    given.chain(assumptions_for_html(run)).chain(omitted).chain(inherited).collect()
+}
