@@ -8,7 +8,7 @@ mod find_z3;
 
 /// The sources that turn a module into verification conditions, solver results, model checks and confirmations,
 /// relative to this crate.
-const STAGES: [&str; 11] = [
+const STAGES: [&str; 17] = [
     "../lang",
     "../checker",
     "../kernel",
@@ -17,6 +17,12 @@ const STAGES: [&str; 11] = [
     "../search",
     "../vcgen",
     "../solver",
+    "../cache",
+    "../resources",
+    "../instances",
+    "../problem",
+    "../provers",
+    "../audit",
     "../verdict",
     "../Cargo.lock",
     "src",

@@ -3,14 +3,16 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use audit::run::{Run, search_status};
 use budget::stop::Stop;
-use engine::attempt::Solving;
-use engine::cache::{Cache, Mode};
-use engine::driver::{self, Run, search_status};
-use engine::select::Selection;
-use engine::solvers::Backends;
+use cache::{Cache, Mode};
+use engine::driver;
+use problem::select::Selection;
+use resources::Resources;
+use resources::solvers::Backends;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::discharge::Job;
+use sorted_prover::solving::Solving;
 use studies::baseline::compare::{
     Comparison, Finding, Kind, Level, Thresholds, compare, ids_needing_medians,
 };
@@ -22,12 +24,13 @@ use verdict::exit::ExitStatus;
 
 /// Solver settings with the given backends and an optional cache.
 fn solving<'a>(cache: Option<&'a Cache>, backends: &'a dyn Backends, stop: &'a Stop) -> Solving<'a> {
-    Solving { cache, backends, ..local_solving(stop) }
+    let local = local_solving(stop);
+    Solving { resources: Resources { cache, backends, ..local.resources }, ..local }
 }
 
 fn observe_module(name: &str, text: &str, solving: &Solving<'_>) -> (Run, Baseline, BTreeMap<String, Job>) {
-    let front = read(&format!("{name}.pax"), text, &[root().join("specs")]);
-    let run = driver::prove(front, &Selection::default(), solving).expect("no I/O errors");
+    let problem = read(&format!("{name}.pax"), text, &[root().join("specs")]);
+    let run = driver::prove(problem, &Selection::default(), solving).expect("no I/O errors");
     let (baseline, jobs) = observe(&run, solving).unwrap_or_else(|| panic!("{name}: {}", render_run(&run)));
     (run, baseline, jobs)
 }

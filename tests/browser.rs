@@ -4,8 +4,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use audit::run::Run;
 use describe::html;
-use engine::driver::Run;
 use serde_json::{Value, json};
 use tests::browser::{Browser, Viewport};
 use tests::{Setup, prove, read, read_file, request, root};
@@ -21,8 +21,8 @@ fn folder() -> PathBuf {
 
 fn run(path: &str) -> Run {
     let search = Setup { search: Some(Duration::from_secs(2)), ..Setup::default() };
-    let front = read(path, &read_file(&root().join(path)), &[root().join("specs")]);
-    prove(front, &search)
+    let problem = read(path, &read_file(&root().join(path)), &[root().join("specs")]);
+    prove(problem, &search)
 }
 
 /// Writes the report for these runs and returns its path and the anchors of the attempted obligations.
@@ -32,8 +32,8 @@ fn write_page(name: &str, runs: &[Run]) -> (PathBuf, Vec<String>) {
     std::fs::write(&file, text).expect("a file");
     let mut ids = Vec::new();
     for run in runs {
-        let prefix = if runs.len() == 1 { String::new() } else { format!("{}:", run.front.ast.name.text) };
-        let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { continue };
+        let prefix = if runs.len() == 1 { String::new() } else { format!("{}:", run.problem.ast.name.text) };
+        let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else { continue };
         let tried = proof.attempts.keys().map(|idx| &decomposition.tree.obligations[*idx].id);
         ids.extend(tried.map(|id| format!("{prefix}{id}")));
     }

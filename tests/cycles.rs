@@ -1,6 +1,6 @@
 //! False twins for circular proofs. Source order does not prevent these: a derivation may assume any theorem.
 
-use engine::driver::Run;
+use audit::run::Run;
 use tests::{Setup, prove, read, render_run};
 use vcgen::decompose::{Approach, Decomposition, Extras, Premises};
 use vcgen::step_limit::StepLimit;
@@ -19,16 +19,16 @@ fn proved(run: &Run) -> Vec<bool> {
 /// Which of a module's two theorems are proved if the first assumes the second and, in a cycle, the second assumes
 /// the first. The module has no other facts.
 fn proved_backward(body: &str, is_cycle: bool) -> Vec<bool> {
-    let mut front = read("M.tla", &module(body), &[]);
-    let typed = front.typed.as_ref().expect("the module has no errors");
+    let mut decomposed = read("M.tla", &module(body), &[]);
+    let typed = decomposed.problem.typed.as_ref().expect("the module has no errors");
     let mut decomposition = Decomposition::new(typed, StepLimit::default(), Extras::default()).value;
     for (fact, statements) in [(0, vec![1]), (1, Vec::from_iter(is_cycle.then_some(0)))] {
         let premises = Premises { statements, ..Premises::default() };
         decomposition.derive_theorem(fact, premises, &Approach::default()).expect("it is not canceled");
     }
 
-    front.decomposition = Some(decomposition);
-    proved(&prove(front, &Setup { may_redecompose: false, may_retry: false, ..Setup::default() }))
+    decomposed.decomposition = Some(decomposition);
+    proved(&prove(decomposed, &Setup { may_redecompose: false, may_retry: false, ..Setup::default() }))
 }
 
 fn proved_by_search(body: &str) -> Vec<bool> {

@@ -570,7 +570,7 @@ fn is_proved(text: &str) -> bool {
             ..Setup::default()
         },
     );
-    assert!(!run.front.has_errors(), "{text}\n{:?}", run.front.diagnostics);
+    assert!(!run.problem.has_errors(), "{text}\n{:?}", run.problem.diagnostics);
     let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert!(verdicts.internal.is_empty(), "{text}\n{:?}", verdicts.internal);
     verdicts.theorems.iter().all(|verdict| verdict.status == TheoremStatus::Proved)
@@ -628,8 +628,8 @@ fn evaluators_agree() {
              ASSUME Types == a \\in 0 .. 2 /\\ b \\in 0 .. 2 /\\ s \\subseteq 0 .. 2 /\\ t \\subseteq 0 .. 2\n\
              ASSUME Function == f \\in [0 .. 2 -> 0 .. 2] /\\ q \\in Seq(0 .. 2)\nLEMMA Goal == {formula}\n====\n"
         );
-        let front = read("Example.pax", &text, &[]);
-        let module = front.typed.expect("sorts");
+        let decomposed = read("Example.pax", &text, &[]);
+        let module = decomposed.problem.typed.expect("sorts");
         let goal = module.facts.iter().find(|fact| fact.name == "Goal").expect("the lemma");
         for _ in 0..N_COMPARED_VALUATIONS {
             // With an even seed, `CHOOSE` takes the least candidate, as in an instance with default choices.

@@ -8,29 +8,28 @@ use budget::stop::Stop;
 use cli::args::ExplanationFormat;
 use cli::commands::Output;
 use describe::explanation::find::{LookupError, find_obligation};
-use engine::attempt::Solving;
-use engine::driver::{Until, front};
-use engine::load::load_text;
+use project::load::load_text;
 use report::text::Style;
+use sorted_prover::decomposed::{PLAIN, TRAILS, decompose};
+use sorted_prover::solving::Solving;
 use tests::{local_solving, read_file, request, root};
 use vcgen::print;
 use vcgen::trail::Rule;
-use verdict::times::StageTimes;
 
 /// Returns the explanation of the obligation that `id` selects, with times removed.
 fn explain_obligation(file: &str, id: &str, format: ExplanationFormat, detail: u8) -> Output {
     let loaded =
         load_text(file, read_file(&root().join(file)), &[root().join("specs")]).expect("readable files");
-    let front = front(Path::new(file), loaded, StageTimes::default(), Until::Trails);
-    assert!(!front.has_errors(), "{file}: {:?}", front.diagnostics);
-    let tree = &front.decomposition.as_ref().expect("a decomposition").tree;
+    let decomposed = decompose(problem::pose(Path::new(file), loaded), TRAILS);
+    assert!(!decomposed.problem.has_errors(), "{file}: {:?}", decomposed.problem.diagnostics);
+    let tree = &decomposed.decomposition.as_ref().expect("a decomposition").tree;
     let obligation_idx =
-        find_obligation(tree, id).unwrap_or_else(|problem| panic!("{file}: {id}: {problem:?}"));
+        find_obligation(tree, id).unwrap_or_else(|decomposed| panic!("{file}: {id}: {decomposed:?}"));
     let stop = Stop::default();
     let solving = Solving { search: Some(Duration::from_secs(60)), ..local_solving(&stop) };
     let style = Style { is_colored: false, detail };
     let Output { text, status } = cli::commands::explain::explain_obligation(
-        front,
+        decomposed,
         obligation_idx,
         &solving,
         &request(),
@@ -108,8 +107,8 @@ fn a_trail_ends_in_the_goal() {
     for file in [SMALL, "specs/paxos.pax", "specs/voting.pax", "specs/lamport_paxos.pax"] {
         let loaded =
             load_text(file, read_file(&root().join(file)), &[root().join("specs")]).expect("readable files");
-        let front = front(Path::new(file), loaded, StageTimes::default(), Until::Trails);
-        let decomposition = front.decomposition.expect("a decomposition");
+        let decomposed = decompose(problem::pose(Path::new(file), loaded), TRAILS);
+        let decomposition = decomposed.decomposition.expect("a decomposition");
         let mut n_ended = 0;
         for (idx, trail) in &decomposition.tree.trails {
             let obligation = &decomposition.tree.obligations[*idx];
@@ -136,8 +135,8 @@ fn a_trail_ends_in_the_goal() {
 #[test]
 fn ambiguous_and_unknown_ids_are_reported() {
     let loaded = load_text(SMALL, read_file(&root().join(SMALL)), &[]).expect("readable files");
-    let front = front(Path::new(SMALL), loaded, StageTimes::default(), Until::Obligations);
-    let tree = front.decomposition.expect("a decomposition").tree;
+    let decomposed = decompose(problem::pose(Path::new(SMALL), loaded), PLAIN);
+    let tree = decomposed.decomposition.expect("a decomposition").tree;
     assert!(matches!(find_obligation(&tree, "Bound.step.Send"), Err(LookupError::Ambiguous(_, 2..))));
     let Err(LookupError::NoMatch(near)) = find_obligation(&tree, "Bound.step.Sent.Bounded") else {
         panic!("none")

@@ -26,8 +26,8 @@ fn check(action: &str, error: Option<(&str, &str)>) {
 
 #[track_caller]
 fn check_module(module: &str, error: Option<(&str, &str)>) {
-    let (front, found, status) = extract_example(module);
-    let found: Vec<_> = found.iter().map(|it| (it.code.0, front.sources.text(it.primary.span))).collect();
+    let (problem, found, status) = extract_example(module);
+    let found: Vec<_> = found.iter().map(|it| (it.code.0, problem.sources.text(it.primary.span))).collect();
     assert_eq!(found, Vec::from_iter(error), "{module}");
     assert_eq!(status == ExitStatus::Proved, error.is_none(), "{module}");
 }

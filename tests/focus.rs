@@ -12,8 +12,8 @@ fn focused(units: &str, goal: &str) -> Vc {
         "---- MODULE M ----\nEXTENDS Integers\nCONSTANTS S, T, a, b, P(_), key(_), val(_), other(_)\n{units}\n\
          LEMMA L == {goal}\n====\n"
     );
-    let front = read("M.tla", &text, &[]);
-    let decomposition = front.decomposition.as_ref().expect("the module has no errors");
+    let decomposed = read("M.tla", &text, &[]);
+    let decomposition = decomposed.decomposition.as_ref().expect("the module has no errors");
     let mut open = decomposition.tree.obligations.iter().filter(|it| it.closed.is_none());
     let obligation = open.find(|it| it.id.starts_with("L.") && it.undefined.is_none()).expect("a query");
     focus(&lower(&decomposition.program, obligation))

@@ -1,6 +1,6 @@
 //! The names that a user chooses cannot clash with those that paxprove generates.
 
-use engine::statuses::TheoremVerdict;
+use audit::statuses::TheoremVerdict;
 use tests::{Setup, prove, read};
 use verdict::theorem::TheoremStatus;
 
@@ -55,7 +55,7 @@ fn user_names_do_not_affect_verdicts() {
         let theorem = theorem.replace("Small", word);
         for text in [text, theorem] {
             let run = prove(read("Example.tla", &text, &[]), &Setup::default());
-            let proof = run.proof.as_ref().unwrap_or_else(|| panic!("{:?}\n{text}", run.front.diagnostics));
+            let proof = run.proof.as_ref().unwrap_or_else(|| panic!("{:?}\n{text}", run.problem.diagnostics));
             let is_proved = |verdict: &TheoremVerdict| verdict.status == TheoremStatus::Proved;
             assert!(!proof.verdicts.theorems.iter().any(is_proved), "{text}");
         }

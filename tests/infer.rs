@@ -7,11 +7,11 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use annotate::{InferenceOutcome, InferenceResult, infer};
+use audit::run::search_status;
 use budget::stop::{Reason, Stop};
-use engine::attempt::Solving;
-use engine::driver::{Until, read_main, search_status};
 use infer::Options;
 use infer::result::Falsified;
+use sorted_prover::solving::Solving;
 use tests::inference::{TIME_LIMIT, requested_time_limit, summarize_inference};
 use tests::stripped::{Stripped, strip_invariants};
 use tests::{Setup, files, local_solving, prove, read, read_file, root, specs};
@@ -46,10 +46,11 @@ THEOREM Refines == Spec => S!Alone"#;
 
 /// Runs inference on a module.
 fn run_inference(text: &str, stop: &Stop, time: Duration) -> InferenceResult {
-    let front = read("Example.tla", text, &[]);
-    assert!(!front.has_errors(), "{:?}", front.diagnostics);
+    let decomposed = read("Example.tla", text, &[]);
+    assert!(!decomposed.problem.has_errors(), "{:?}", decomposed.problem.diagnostics);
     let solving = Solving { ..local_solving(stop) };
-    infer(&front, &solving, Options { time, ..Options::default() }, &|_| {}).expect("a property and states")
+    infer(&decomposed.problem, &solving, Options { time, ..Options::default() }, &|_| {})
+        .expect("a property and states")
 }
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -148,7 +149,7 @@ fn infer_removed_invariants(expected: &[&str], time_limit: Option<Duration>) {
         };
         let folders = [path.parent().expect("a folder").to_owned()];
         let Some(Stripped { text, n_removed: n_written }) =
-            strip_invariants(&read(&name, &read_file(&path), &folders))
+            strip_invariants(&read(&name, &read_file(&path), &folders).problem)
         else {
             continue;
         };
@@ -202,9 +203,9 @@ fn broken_specs_get_traces() {
 
 /// Returns the inferred conjuncts for a protocol in `infer/`, if they are proved.
 fn conjuncts(name: &str, options: Options) -> Option<Vec<String>> {
-    let front = read(name, &read_file(&root().join("tests/infer").join(name)), &[]);
-    let answer =
-        infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property and states");
+    let decomposed = read(name, &read_file(&root().join("tests/infer").join(name)), &[]);
+    let answer = infer(&decomposed.problem, &local_solving(&Stop::default()), options, &|_| {})
+        .expect("a property and states");
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { return None };
     Some(invariant.conjuncts.into_iter().map(|conjunct| conjunct.text).collect())
 }
@@ -246,11 +247,12 @@ THEOREM Safe == Init /\ [][Next]_<<last, given, twice>> => [](~twice)
 fn the_tutorial_matches_the_inferred_edit() {
     let folder = root().join("docs/tutorial/inferring");
     let before = read_file(&folder.join("Token.tla"));
-    let front = read_main(&folder.join("Token.tla"), &engine::options::ProofRequest::default(), Until::Typed)
-        .expect("a file");
+    let problem =
+        problem::source::read_main(&folder.join("Token.tla"), &problem::source::ProofRequest::default())
+            .expect("a file");
     let stop = Stop::default();
     let answer =
-        infer(&front, &local_solving(&stop), Options::default(), &|_| {}).expect("a property and states");
+        infer(&problem, &local_solving(&stop), Options::default(), &|_| {}).expect("a property and states");
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(invariant.change.apply(&before), read_file(&folder.join("proved/Token.tla")));
 }
@@ -259,9 +261,10 @@ fn the_tutorial_matches_the_inferred_edit() {
 #[test]
 fn unused_predicates_are_available_to_candidates() {
     let guarded = "Guarded(p) == pc[p] = \"critical\" => lock\nMutex ==";
-    let front = read("Example.tla", &LOCK.replace("Mutex ==", guarded), &[]);
+    let decomposed = read("Example.tla", &LOCK.replace("Mutex ==", guarded), &[]);
     let options = Options { n_literals: 1, ..Options::default() };
-    let answer = infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
+    let answer =
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
 
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(invariant.change.text.contains("Guarded(p)"), "{}", invariant.change.text);
@@ -344,8 +347,9 @@ fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let text = lock_with_hard_property();
     // The final search for a violation takes all the time that is left.
     let options = Options { time: Duration::from_secs(45), n_names: 1, n_literals: 2, ..Options::default() };
-    let front = read("Example.tla", &text, &[]);
-    let answer = infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
+    let decomposed = read("Example.tla", &text, &[]);
+    let answer =
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let lemmas = partial.lemmas.expect("mutual exclusion is proved");
     assert_eq!(lemmas.theorems, ["Safe"]);
@@ -395,8 +399,8 @@ THEOREM Safe == Init /\ [][Offer \/ \E i \in offered : Take(i)]_<<offered, taken
 #[ignore = "ci: a costly variation of the other tests here"]
 fn a_protocol_with_rounds_gets_its_quorum_fact() {
     let path = root().join("specs/voting.pax");
-    let front = read("voting", &read_file(&path), &[root().join("specs")]);
-    let text = strip_invariants(&front).expect("an invariant").text;
+    let decomposed = read("voting", &read_file(&path), &[root().join("specs")]);
+    let text = strip_invariants(&decomposed.problem).expect("an invariant").text;
     let text = text.replace(r"chosen = {} \/ (\E v \in Value : chosen = {v})", "Cardinality(chosen) =< 1");
     let text = text.replace("EXTENDS Integers", "EXTENDS Integers, FiniteSets");
     let answer = run_inference(&text, &Stop::default(), TIME_LIMIT);

@@ -24,10 +24,13 @@ fn random_theorems_that_are_confirmed_have_no_counterexample() {
     let mut n_confirmed = 0;
     for seed in 0..n_modules {
         let claim = if seed % 3 == 0 { random::system(seed) } else { random::constant_theorem(seed) };
-        let front = example(&claim.text);
-        if confirmed(&front, "").contains("Goal") || proved(&front, &usual_pool()).contains("Goal") {
+        let decomposed = example(&claim.text);
+        if confirmed(&decomposed.problem, "").contains("Goal")
+            || proved(&decomposed.problem, &usual_pool()).contains("Goal")
+        {
             n_confirmed += 1;
-            let look = Untyped::new(&front.ast, &front.library).find_counterexample("Goal", 200, 4, seed);
+            let look = Untyped::new(&decomposed.problem.ast, &decomposed.problem.library)
+                .find_counterexample("Goal", 200, 4, seed);
             assert_eq!(look.refutation, None, "{}", claim.text);
         }
     }

@@ -13,10 +13,15 @@ fn false_groups(laws: &str) -> Vec<String> {
         .replace("\\in Int ", "\\in -4..7 ")
         .replace("\nASSUME ", "\n");
 
-    let mut front = read("Laws.tla", &finite, &[root().join("stdlib")]);
+    let mut decomposed = read("Laws.tla", &finite, &[root().join("stdlib")]);
     let config = Config::default();
-    let Prepared { mut module, settings } =
-        prepare(&mut front.sources, &front.ast, &front.library, &config).expect("no errors");
+    let Prepared { mut module, settings } = prepare(
+        &mut decomposed.problem.sources,
+        &decomposed.problem.ast,
+        &decomposed.problem.library,
+        &config,
+    )
+    .expect("no errors");
     let task = Task::configured(&mut module, &config, &settings).expect("no errors");
     let formulas = module.names.clone();
     let model = Model::new(module, task, &settings);

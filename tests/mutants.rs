@@ -5,9 +5,10 @@ use std::sync::Mutex;
 
 use budget::stop::{Reason, Stop};
 use describe::mutate::{MutationResults, render_text};
-use engine::attempt::Solving;
-use engine::load::{LoadedModule, load, load_text};
+use project::load::{LoadedModule, load, load_text};
+use resources::Resources;
 use solver::backend::{Backend, Limits};
+use sorted_prover::solving::Solving;
 use studies::mutate::run::{
     Fate, MutantResult, MutationOptions, MutationTarget, prepare_target, run_mutants,
 };
@@ -16,7 +17,8 @@ use tests::{local_solving, read_file, root, z3};
 
 /// Settings under which the outcome of a mutant depends only on the budget, not on time.
 fn judging(n_workers: usize, stop: &Stop) -> MutationOptions<'_> {
-    let solving = Solving { n_workers, rlimit: Some(1_000_000), ..local_solving(stop) };
+    let mut solving = Solving { rlimit: Some(1_000_000), ..local_solving(stop) };
+    solving.resources.n_workers = n_workers;
     MutationOptions { solving, is_exhaustive: false }
 }
 
@@ -31,7 +33,7 @@ fn lock() -> LoadedModule {
 /// Proves a module and generates its mutants.
 fn prove_subject(loaded: LoadedModule, judging: &MutationOptions<'_>) -> MutationTarget {
     let subject = prepare_target(Path::new("Lock.pax"), loaded, judging).expect("no I/O errors");
-    assert!(subject.is_proved(), "{:?}", subject.run.front.diagnostics);
+    assert!(subject.is_proved(), "{:?}", subject.run.problem.diagnostics);
     subject
 }
 
@@ -90,7 +92,13 @@ fn mutants_reuse_solver_results() {
     let asked: &'static Mutex<usize> = Box::leak(Box::default());
     let make_backend = |_: usize| -> Box<dyn Backend + Send> { Box::new(Counting(asked, z3())) };
     let usual = judging(1, &stop);
-    let judging = MutationOptions { solving: Solving { backends: &make_backend, ..usual.solving }, ..usual };
+    let judging = MutationOptions {
+        solving: Solving {
+            resources: Resources { backends: &make_backend, ..usual.solving.resources },
+            ..usual.solving
+        },
+        ..usual
+    };
     let subject = prove_subject(lock(), &judging);
     let n_for_spec = std::mem::take(&mut *asked.lock().expect("no panic"));
     assert!(n_for_spec > 0);

@@ -109,7 +109,7 @@ fn no_two_evaluators_disagree() {
         let text =
             format!("---- MODULE Odd ----\nEXTENDS Integers, FiniteSets, Sequences\n{definitions}\n====\n");
 
-        let mut loaded = engine::load::load_text("Odd.tla", text, &[]).unwrap();
+        let mut loaded = project::load::load_text("Odd.tla", text, &[]).unwrap();
         let untyped = resolve(&loaded.root, &loaded.library, UnparsedNames::default()).value;
         let Prepared { module, settings } =
             prepare(&mut loaded.sources, &loaded.root, &loaded.library, &Config::default()).unwrap();

@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use audit::run::Run;
 use describe::graph::{arcs, dot, grid, layered, svg};
 use describe::html;
 use describe::picture::matrix::{Matrix, matrices};
 use describe::picture::tree::{Leaf, TreeNode};
 use describe::picture::{Picture, graphs, picture};
-use engine::driver::Run;
+use lang::typed::alpha::{self, Key};
 use lang::typed::{Expr, ExprKind, LocalId};
 use tests::{Setup, prove, read, read_file, request, root};
-use vcgen::alpha::{self, Key};
 use vcgen::print::SharedPrinter;
 
 const HOSTILE: &str = include_str!("picture/Hostile.pax");
@@ -59,7 +59,7 @@ fn all_leaves(picture: &Picture) -> Vec<&Leaf> {
 
 /// Returns the ids of all attempted obligations.
 fn attempted_ids(run: &Run) -> Vec<&str> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     proof.attempts.keys().map(|idx| decomposition.tree.obligations[*idx].id.as_str()).collect()
@@ -137,7 +137,7 @@ fn success_marks_match_the_verdicts() {
     for run in runs() {
         let picture = picture(&run, &tests::verdict_of(&run), &request());
         let verdicts = run.proof.as_ref().map(|proof| &proof.verdicts);
-        let is_verified = verdicts.is_some_and(engine::statuses::Verdicts::is_verified);
+        let is_verified = verdicts.is_some_and(audit::statuses::Verdicts::is_verified);
         assert_eq!(picture.conclusion.mood == "good", is_verified, "{}", picture.file);
         let all = all_leaves(&picture);
         for cell in picture.matrices.iter().flat_map(cells).filter(|cell| cell.is_needed) {
@@ -397,8 +397,8 @@ fn frame_obligations_add_little_to_the_page_size() {
 fn equal_texts_are_equal_formulas() {
     for path in ["specs/voting.pax", "specs/multipaxos.pax"] {
         let (name, spec) = spec(path);
-        let front = read(&name, &spec, &[root().join("specs")]);
-        let decomposition = front.decomposition.expect("obligations");
+        let decomposed = read(&name, &spec, &[root().join("specs")]);
+        let decomposition = decomposed.decomposition.expect("obligations");
         let mut printer = SharedPrinter::new(&decomposition.program);
         let mut of_all: BTreeMap<String, Key> = BTreeMap::new();
         let mut n_shared = 0;

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use engine::driver::{Run, search_status};
-use engine::statuses::ObligationVerdict;
+use audit::run::{Run, search_status};
+use audit::statuses::ObligationVerdict;
 use tests::{Setup, files, prove, read, read_file, render_run, root};
 use verdict::exit::ExitStatus;
 
@@ -18,8 +18,8 @@ const RLIMIT: u32 = 1_000_000;
 const SCHEME_OBLIGATIONS: [&str; 3] = ["Reflexive*", "Overlap*", "Safe.assumptions.*"];
 
 fn run(folder: &str, name: &str, source: &str, only: &[&str]) -> Run {
-    let front = read(name, source, &[root().join("specs").join(folder)]);
-    prove(front, &Setup { only, rlimit: Some(RLIMIT), ..Setup::default() })
+    let problem = read(name, source, &[root().join("specs").join(folder)]);
+    prove(problem, &Setup { only, rlimit: Some(RLIMIT), ..Setup::default() })
 }
 
 fn spec(folder: &str, name: &str) -> String {
@@ -28,7 +28,7 @@ fn spec(folder: &str, name: &str) -> String {
 
 /// Returns the names of the instantiated assumptions that are proved, such as `A!Overlap`.
 fn proved_assumptions(run: &Run) -> BTreeSet<String> {
-    let tree = &run.front.decomposition.as_ref().expect("a decomposition").tree;
+    let tree = &run.decomposition.as_ref().expect("a decomposition").tree;
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts.obligations;
     let proved = verdicts.iter().filter(|(_, verdict)| matches!(verdict, ObligationVerdict::Proved(_)));
     let paths = proved.map(|(obligation, _)| tree.obligations[*obligation].id.as_str());
@@ -101,9 +101,9 @@ fn unproved_theorems_are_not_inherited() {
     std::fs::create_dir_all(&folder).expect("a folder");
     let adob = spec("adob", "adob").replace("\n  /\\ NotLater(Q, p.time)\n", "\n");
     std::fs::write(folder.join("adob.pax"), adob).expect("a file");
-    let front = read("benign", &spec("adob", "benign"), &[folder]);
+    let problem = read("benign", &spec("adob", "benign"), &[folder]);
     let run = prove(
-        front,
+        problem,
         &Setup { rlimit: Some(200_000), may_redecompose: false, may_retry: false, ..Setup::default() },
     );
     assert_eq!(search_status(&run), ExitStatus::Undecided, "{}", render_run(&run));

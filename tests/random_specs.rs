@@ -4,8 +4,8 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Run;
-use engine::statuses::ObligationVerdict;
+use audit::run::Run;
+use audit::statuses::ObligationVerdict;
 use tests::cross_check::{CrossCheckStats, SampleSizes, cross_check, never_false};
 use tests::random_specs::spec;
 use tests::{Setup, prove, read};
@@ -22,8 +22,9 @@ fn prove_spec(seed: u64) -> (String, Run) {
     // Drop the conjuncts that are false in a reachable state, keeping one only occasionally: an unsatisfiable
     // invariant would make every step obligation vacuously true.
     let (probe, names) = spec.operators();
-    let front = read("Example.pax", &probe, &[]);
-    let module = front.typed.as_ref().unwrap_or_else(|| panic!("seed {seed}: no sorts\n{probe}"));
+    let decomposed = read("Example.pax", &probe, &[]);
+    let module =
+        decomposed.problem.typed.as_ref().unwrap_or_else(|| panic!("seed {seed}: no sorts\n{probe}"));
     let true_ones = never_false(module, &names, seed, EFFORT);
     let is_kept = |position: usize| {
         true_ones.contains(&names[position])
@@ -36,7 +37,7 @@ fn prove_spec(seed: u64) -> (String, Run) {
         read("Example.pax", &text, &[]),
         &Setup { rlimit: Some(RLIMIT), n_workers: 1, ..Setup::default() },
     );
-    assert!(!run.front.has_errors(), "seed {seed}\n{text}\n{}", tests::render_run(&run));
+    assert!(!run.problem.has_errors(), "seed {seed}\n{text}\n{}", tests::render_run(&run));
     (text, run)
 }
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use engine::driver::search_status;
+use audit::run::search_status;
 use report::text::{Printed, Style, render};
 use tests::{Setup, prove, read, verdict_of};
 use verdict::exit::ExitStatus;

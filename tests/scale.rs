@@ -2,7 +2,7 @@
 //!
 //! These tests use counts, which are the same on every machine. `cargo xtask scale` measures times.
 
-use engine::driver::search_status;
+use audit::run::search_status;
 use tests::scale::{Size, module};
 use tests::{Setup, prove, read};
 
@@ -24,11 +24,11 @@ struct Cost {
 type Count = fn(&Cost) -> u64;
 
 fn cost(size: Size) -> Cost {
-    let front = read("Scale.pax", &module("Scale", size), &[]);
-    assert!(!front.has_errors(), "{:?}", front.diagnostics);
-    let run = prove(front, &Setup::default());
+    let decomposed = read("Scale.pax", &module("Scale", size), &[]);
+    assert!(!decomposed.problem.has_errors(), "{:?}", decomposed.problem.diagnostics);
+    let run = prove(decomposed, &Setup::default());
     assert_eq!(search_status(&run).code(), 0, "{size:?}");
-    let tree = &run.front.decomposition.as_ref().expect("a decomposition").tree;
+    let tree = &run.decomposition.as_ref().expect("a decomposition").tree;
     let attempts = &run.proof.as_ref().expect("a proof attempt").attempts;
     Cost {
         n_obligations: tree.obligations.len(),

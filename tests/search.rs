@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use engine::driver::{Run, search_status};
+use audit::run::{Run, search_status};
 use solver::backend::{Backend, Check, Limits, SolverError};
 use tests::{Setup, prove, read, read_file, render_run, root, z3};
 use vcgen::lower::budget;
@@ -119,7 +119,7 @@ fn hypotheses_about_unrelated_variables_are_left_out() {
     };
     let run = prove(read("Many.tla", &module("> 0"), &[]), &Setup::default());
     assert_eq!(search_status(&run), ExitStatus::Proved, "{}", render_run(&run));
-    let decomposition = run.front.decomposition.as_ref().expect("the module has no errors");
+    let decomposition = run.decomposition.as_ref().expect("the module has no errors");
     let mut obligations = decomposition.tree.obligations.iter();
     let step = obligations.find(|it| it.id.contains(".step.") && it.closed.is_none()).expect("a query");
     let n_lowered = vcgen::lower::lower(&decomposition.program, step).hypotheses.len();

@@ -2,18 +2,20 @@
 
 use std::time::Duration;
 
+use audit::recheck::recheck;
+use audit::run::Run;
 use budget::stop::Stop;
-use engine::attempt::Solving;
-use engine::driver::{Run, Until, front, prove};
-use engine::load::load_text;
-use engine::recheck::recheck;
-use engine::select::Selection;
+use engine::driver::prove;
 use lang::typed::{Expr, ExprKind};
+use problem::select::Selection;
+use project::load::load_text;
+use resources::Resources;
 use solver::cvc5::Cvc5;
+use sorted_prover::decomposed::{RECHECKS, decompose};
+use sorted_prover::solving::Solving;
 use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
 use studies::stability::stability;
 use tests::{fresh_z3, local_solving, read_file, root};
-use verdict::times::StageTimes;
 
 /// Timeout per query. On an idle machine a query takes milliseconds.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -21,10 +23,10 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 fn with_run<T>(path: &str, only: &[String], work: impl FnOnce(&mut Run, &Solving<'_>) -> T) -> T {
     let loaded =
         load_text(path, read_file(&root().join(path)), &[root().join("specs")]).expect("readable files");
-    let front = front(path.as_ref(), loaded, StageTimes::default(), Until::Rechecks);
+    let problem = decompose(problem::pose(path.as_ref(), loaded), RECHECKS);
     let stop = Stop::default();
     let solving = local_solving(&stop);
-    let mut run = prove(front, &Selection::new(only).expect("globs"), &solving).expect("no I/O errors");
+    let mut run = prove(problem, &Selection::new(only).expect("globs"), &solving).expect("no I/O errors");
     work(&mut run, &solving)
 }
 
@@ -55,7 +57,7 @@ fn cvc5_disagrees_on_a_false_goal() {
     let cvc5 = cvc5();
     let only = vec!["Invariance.step.Phase1a.AccInv.2".to_owned()];
     let certified = with_run("specs/paxos.pax", &only, |run, solving| {
-        let decomposition = run.front.decomposition.as_mut().expect("no errors");
+        let decomposition = run.decomposition.as_mut().expect("no errors");
         for recheck in &mut decomposition.tree.rechecks {
             let goal = &recheck.whole.goal;
             recheck.whole.goal = Expr::new(ExprKind::Bool(false), goal.sort.clone(), goal.span);
@@ -74,7 +76,15 @@ fn stability_trials_are_deterministic() {
     let only = vec!["Invariance.step.Phase1b.*".to_owned()];
     let [first, second] = [(); 2].map(|()| {
         with_run("specs/paxos.pax", &only, |run, solving| {
-            stability(run, 2, &Solving { backends: &|_: usize| fresh_z3(), ..*solving }).expect("finished")
+            stability(
+                run,
+                2,
+                &Solving {
+                    resources: Resources { backends: &|_: usize| fresh_z3(), ..solving.resources },
+                    ..*solving
+                },
+            )
+            .expect("finished")
         })
     });
     assert!(first.len() > 10);

@@ -1,6 +1,6 @@
 //! The standard modules: their theorems can be cited, and their definitions have the expected values.
 
-use engine::driver::search_status;
+use audit::run::search_status;
 use tests::{Setup, prove, read, render_run, root};
 use verdict::exit::ExitStatus;
 use verdict::theorem::TheoremStatus;
@@ -21,7 +21,7 @@ fn theorems_about_finite_sets_may_be_cited() {
         &Setup { rlimit: Some(RLIMIT), ..Setup::default() },
     );
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
-    let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
+    let plans = &run.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
         assert_eq!(verdict.status == TheoremStatus::Proved, plan.name != "Less", "{}", plan.name);
     }
@@ -39,7 +39,7 @@ fn quorum_assumptions_prove_agreement() {
         (\\A s \\in P \\cap Honest : vote[s] = v) /\\ (\\E s \\in Q \\cap Honest : vote[s] = w) => v = w\n====\n";
     let run = prove(read("Example.pax", module, &[]), &Setup { rlimit: Some(RLIMIT), ..Setup::default() });
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
-    let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
+    let plans = &run.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
         assert_eq!(verdict.status == TheoremStatus::Proved, plan.name == "One", "{}", plan.name);
     }

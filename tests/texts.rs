@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use engine::load::{LoadedModule, load_from};
 use lang::diag::Severity;
 use lang::print;
+use project::load::{LoadedModule, load_from};
 use project::texts::Text;
 use tests::{read, read_file, root};
 
@@ -136,7 +136,7 @@ fn the_parser_differs_from_sany_as_documented() {
         let text = code(&row[0]);
         let is_whole = DECLARING.iter().any(|word| text.starts_with(word)) || text.contains(" == ");
         let is_rejected = if is_whole {
-            read("M.tla", &format!("---- MODULE M ----\n{text}\n====\n"), &[]).has_errors()
+            read("M.tla", &format!("---- MODULE M ----\n{text}\n====\n"), &[]).problem.has_errors()
         } else {
             // An expression with undeclared names, so only syntax errors count.
             defining(text).diagnostics.iter().any(|found| found.severity == Severity::Error)

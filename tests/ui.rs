@@ -9,8 +9,8 @@ fn independent_errors_are_reported_in_one_run() {
     for (name, n_mistakes) in [("Kinds", 5), ("Syntax", 6)] {
         let file = root().join("tests/ui/mistakes").join(name).with_extension("pax");
         let run = prove(read(&format!("{name}.pax"), &read_file(&file), &[]), &Setup::default());
-        assert_eq!(run.front.diagnostics.len(), n_mistakes, "{name}:\n{}", render_run(&run));
-        assert!(run.front.diagnostics.iter().all(|found| found.help.is_some()), "{name}");
+        assert_eq!(run.problem.diagnostics.len(), n_mistakes, "{name}:\n{}", render_run(&run));
+        assert!(run.problem.diagnostics.iter().all(|found| found.help.is_some()), "{name}");
         insta::with_settings!({ snapshot_path => "ui", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(format!("mistakes-{name}"), render_run(&run));
         });

@@ -60,7 +60,7 @@ impl RandomStats {
         }
         let folders = [library_folder.path().to_owned()];
         let run = prove(read("Example.pax", &claim.text, &folders), &setup);
-        let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
             return "without sorts";
         };
         assert!(proof.verdicts.internal.is_empty(), "seed {seed}\n{}\n{}", claim.text, render_run(&run));

@@ -17,7 +17,7 @@ fn check_vacuity(module: &str) -> VacuityRun {
 
 /// Returns the code of a finding, the source text under its labels (primary first), and its message.
 fn summarize_finding(vacuity: &VacuityRun, finding: &Diagnostic) -> (String, Vec<String>, String) {
-    let sources = &vacuity.run.front.sources;
+    let sources = &vacuity.run.problem.sources;
     let mut at = vec![sources.text(finding.primary.span).to_owned()];
     at.extend(finding.secondary.iter().map(|label| sources.text(label.span).to_owned()));
     (finding.code.0.to_owned(), at, finding.message.clone())
@@ -298,8 +298,8 @@ fn a_lemma_needs_its_premises() {
          THEOREM Ind == Init /\\ [][Next]_<<x, y>> => [](Low /\\ Also /\\ More)\n\
          LEMMA Later == Also => y > -1\n",
     );
-    let front = read("Example.pax", &module, &[]);
-    let tree = front.decomposition.expect("it is well-formed").tree;
+    let decomposed = read("Example.pax", &module, &[]);
+    let tree = decomposed.decomposition.expect("it is well-formed").tree;
     let names =
         |fact: &usize| tree.theorems.iter().find(|plan| plan.fact == *fact).map(|plan| plan.name.clone());
     let conjuncts = tree.theorems.iter().flat_map(|plan| &plan.alternatives).flat_map(|it| &it.conjuncts);
@@ -374,7 +374,7 @@ fn findings_for_the_specs_match_their_snapshots() {
         let lines: Vec<String> = vacuity
             .findings()
             .iter()
-            .map(|finding| report::diagnostics::format_diagnostic(&vacuity.run.front.sources, finding))
+            .map(|finding| report::diagnostics::format_diagnostic(&vacuity.run.problem.sources, finding))
             .collect();
         insta::with_settings!({ snapshot_path => "vacuity", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(name, lines.join("\n"));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use engine::driver::search_status;
+use audit::run::search_status;
 use solver::backend::{Answer, Backend, SolverError, UnknownReason};
 use solver::model::Model;
 use solver::scripted::Scripted;
@@ -172,7 +172,7 @@ fn a_tuple_length_inferred_from_another_theorem_is_listed() {
     let length = "LEMMA Length == <<N[1]>> \\in {N} \\/ TRUE\nLEMMA First == N[1] \\in Int";
     let run = prove(read("Example.pax", &module(length), &[]), &Setup::default());
     assert_eq!(search_status(&run).code(), 0);
-    let assumed = &run.front.typed.as_ref().expect("no errors").implicit_assumptions;
+    let assumed = &run.problem.typed.as_ref().expect("no errors").implicit_assumptions;
     let of_first = assumed
         .iter()
         .filter(|assumption| assumption.theorems.contains(&1))

@@ -17,7 +17,8 @@ fn with_search(next: &str, property: &str, check: impl FnOnce(&ViolationSearch<'
     let text = format!(
         "---- MODULE M ----\nEXTENDS Integers VARIABLE x\nTHEOREM x = 0 /\\ [][{next}]_x => {property}\n===="
     );
-    let (module, stop) = (read("M.tla", &text, &[]).typed.expect("no errors"), AtomicBool::new(false));
+    let (module, stop) =
+        (read("M.tla", &text, &[]).problem.typed.expect("no errors"), AtomicBool::new(false));
     let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
     let theorem = module.facts.last().expect("a theorem");
     check(&ViolationSearch::of_theorem(&module, theorem, &stop).expect("a safety property"), &instance);
@@ -70,7 +71,7 @@ EXTENDS Integers VARIABLE x
 THEOREM x = 0 /\ [][x < 5 /\ x' = x + 1]_x => [](x < 3)
 THEOREM x = 0 /\ [][x < 4 /\ x' = x + 2]_x => [](x < 9)
 ====";
-    let (module, stop) = (read("M.tla", text, &[]).typed.expect("no errors"), AtomicBool::new(false));
+    let (module, stop) = (read("M.tla", text, &[]).problem.typed.expect("no errors"), AtomicBool::new(false));
     let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
 
     let samples = Samples::default();
@@ -95,7 +96,8 @@ Next == x < 6 /\ {guard} /\ x' = x + 1 /\ fee' = {term}
 THEOREM x = 0 /\ fee = 1 /\ [][Next]_<<x, fee>> => []({invariant})
 ===="
     );
-    let (module, stop) = (read("M.tla", &text, &[]).typed.expect("no errors"), AtomicBool::new(false));
+    let (module, stop) =
+        (read("M.tla", &text, &[]).problem.typed.expect("no errors"), AtomicBool::new(false));
     let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
 
     let search = ViolationSearch::of_theorem(&module, module.facts.last().expect("a theorem"), &stop);

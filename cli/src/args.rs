@@ -20,7 +20,8 @@ use std::sync::OnceLock;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
 pub use caching::CacheOptions;
-use engine::options::{Options, ProofRequest};
+use engine::options::Options;
+use problem::source::ProofRequest;
 
 pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 use solver::backend::DEFAULT_MEMORY_MB;

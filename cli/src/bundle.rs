@@ -6,9 +6,10 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use engine::driver::Run;
-use engine::{attempt, identity};
+use audit::run::Run;
+use engine::identity;
 use project::files;
+use sorted_prover::attempt;
 use vcgen::obligation::ObligationKind;
 
 /// Writes a bundle for a run with internal errors into a new subfolder of `parent`, and returns its path.
@@ -18,7 +19,7 @@ pub fn write_bundle(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str)
     let files = bundle_files(run, rlimit, report);
     let mut hasher = DefaultHasher::new();
     files.hash(&mut hasher);
-    let module = &run.front.ast.name.text;
+    let module = &run.problem.ast.name.text;
     let folder = parent.join(format!("paxprove-bug-{module}-{:08x}", hasher.finish() & 0xffff_ffff));
     for (name, text) in &files {
         let path = folder.join(name);
@@ -35,11 +36,11 @@ fn bundle_files(run: &Run, rlimit: Option<u32>, report: &str) -> BTreeMap<PathBu
     let versions = format!("paxprove {}, Z3 {}\n", identity::VERSION, identity::z3_version());
     files.insert("problem.txt".into(), versions + &problems.concat());
     files.insert("report.json".into(), report.to_owned());
-    for (number, file) in run.front.sources.files.iter().enumerate() {
+    for (number, file) in run.problem.sources.files.iter().enumerate() {
         let name = Path::new(&file.name).file_name().unwrap_or_default().to_string_lossy().into_owned();
         files.insert(PathBuf::from("sources").join(format!("{number}-{name}")), file.text.to_string());
     }
-    let open = run.front.decomposition.iter().flat_map(|decomposition| {
+    let open = run.decomposition.iter().flat_map(|decomposition| {
         let is_open = |obligation: &&vcgen::obligation::Obligation| {
             obligation.closed.is_none() && obligation.kind != ObligationKind::Vacuity
         };
@@ -50,7 +51,7 @@ fn bundle_files(run: &Run, rlimit: Option<u32>, report: &str) -> BTreeMap<PathBu
     });
     for (id, vc) in open {
         if let Some(stage) = vc.stages.last() {
-            let path = PathBuf::from("conditions").join(attempt::file_name(id));
+            let path = PathBuf::from("conditions").join(resources::query_file_name(id));
             files.insert(path, solver::smtlib::print(&vc, stage));
         }
     }

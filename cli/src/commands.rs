@@ -42,10 +42,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use ::report::text::Style;
 use anyhow::Result;
-use engine::{load, omissions};
 use lang::ast::Module;
 use lang::diag::{Code, Diagnostic};
 use lang::source::SourceMap;
+use project::{load, omissions};
 use tracing_subscriber::fmt::time::uptime;
 use tracing_subscriber::prelude::*;
 use verdict::exit::ExitStatus;

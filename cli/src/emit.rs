@@ -8,7 +8,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
-use engine::driver::Front;
+use problem::Problem;
 use project::files::{self, SourceEdit, WriteMode};
 use verdict::exit::ExitStatus;
 
@@ -50,9 +50,9 @@ pub fn report_error(result: Result<()>) -> ExitStatus {
 }
 
 /// Saves the edit of `--write`, if there is one. Returns the name of the backup, and the status of the write.
-pub fn save_module(front: &Front, new: Option<&str>) -> (Option<String>, ExitStatus) {
-    let old = &front.sources.files[front.ast.span.file].text;
-    match new.map(|new| SourceEdit { path: &front.file, old, new }.save_with_backup()).transpose() {
+pub fn save_module(problem: &Problem, new: Option<&str>) -> (Option<String>, ExitStatus) {
+    let old = &problem.sources.files[problem.ast.span.file].text;
+    match new.map(|new| SourceEdit { path: &problem.file, old, new }.save_with_backup()).transpose() {
         Ok(backup) => (backup.map(|path| path.display().to_string()), ExitStatus::Proved),
         Err(error) => (None, report_error(Err(error))),
     }

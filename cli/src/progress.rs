@@ -14,8 +14,8 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use budget::clock::Stopwatch;
-use engine::event::{Event, Phase};
 use indicatif::{ProgressBar, ProgressStyle};
+use resources::event::{Event, Phase};
 
 use crate::args::{Global, ProgressMode};
 use crate::commands::is_dumb_terminal;

@@ -1,7 +1,7 @@
 //! Creates the proof session for a command. Its solver workers are child processes of this executable.
 
 use anyhow::{Context, Result};
-use engine::cache::Cache;
+use cache::Cache;
 use engine::options::Options;
 use engine::session::Session;
 use solver::worker::WorkerCommand;

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use engine::cache::entry::{Answer, Entry};
-use engine::cache::folder::CacheFolder;
+use cache::entry::{Answer, Entry};
+use cache::folder::CacheFolder;
 use engine::saved::SavedRun;
 
 use crate::program::program;

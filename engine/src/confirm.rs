@@ -3,44 +3,22 @@
 
 mod budget;
 mod known;
-pub mod outline;
-pub mod tactics;
-pub mod type_invariants;
+pub mod outlines;
 
-use std::sync::Arc;
-use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
-use std::time::Duration;
-
-use ::budget::clock::Stopwatch;
-use ::budget::stop::{Reason, Stop};
 use ::confirm::outline::Outline;
-use anyhow::{Context, Result, anyhow};
-use kernel::Solver as _;
+use anyhow::Result;
+use audit::assumptions::added_assumptions;
+use audit::run::{Proof, Run, WiderProof};
 use kernel::certificate::Certificate;
-use kernel::check::Report;
-use untyped::pool::Pool;
-use vcgen::obligation::TheoremPlan;
+use project::texts::hash_sources;
+use resources::Resources;
+use sorted_prover::solving::Solving;
+use untyped_prover::confirm::{STOPPED, certify};
 use verdict::confirmation::{Confirmation, TheoremConfirmation};
 use verdict::gate::{Demand, NOT_ATTEMPTED};
-use verdict::theorem::TheoremStatus;
 
-use self::budget::{default_budget, watchdog_time};
-use crate::attempt::Solving;
-use crate::cache::Cache;
-use crate::driver::families::WiderProof;
-use crate::driver::{Proof, Run};
+use crate::confirm::budget::default_budget;
 use crate::identity::STAGES;
-use crate::load::is_standard_file;
-use crate::saved::hash_sources;
-
-/// The time for the steps that remain when the search has been canceled.
-const TIME_TO_FINISH: Duration = Duration::from_secs(1);
-/// How often the limit is compared with the clock.
-const TICK: Duration = Duration::from_millis(20);
-
-const STOPPED: &str = "the kernel was stopped";
-const OUT_OF_BUDGET: &str = "the kernel's default budget is used up; `--kernel` has no limit";
-const NOT_CACHED: &str = "the cache lacks the kernel's results";
 
 /// Confirms each proved theorem for its own family, and records the result in the run. The shards of a proof are left
 /// to `merge`, since the kernel checks only whole theorems.
@@ -69,23 +47,6 @@ pub fn confirm(run: &mut Run, demand: Demand, solving: &Solving<'_>) -> Result<(
     Ok(())
 }
 
-/// The kernel's report as a confirmation. An error means that a query could not be passed to the solver.
-pub fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> {
-    if let Some(error) = pool.take_error() {
-        return Err(error).context("the kernel cannot query the solver");
-    }
-    Ok(Confirmation {
-        theorems: report
-            .theorems
-            .into_iter()
-            .map(|it| TheoremConfirmation::new(&it.name, it.outcome))
-            .collect(),
-        assumptions: report.assumptions,
-        n_goals: report.n_goals,
-        is_required: true,
-    })
-}
-
 /// How the kernel is run.
 struct KernelRun<'a> {
     solving: &'a Solving<'a>,
@@ -99,13 +60,13 @@ type Searched = Result<(Option<Certificate>, Confirmation), String>;
 impl KernelRun<'_> {
     /// Confirms the proved theorems of one family. Unless confirmation is required, an error only leaves them unconfirmed.
     fn confirm_family(&self, run: &mut Run) -> Result<Option<Certificate>> {
-        let proved = proved_theorems(run);
+        let proved: Vec<String> =
+            proved_theorems(run).into_iter().map(|theorem| run.name(theorem).to_owned()).collect();
         if run.proof.is_none() || (proved.is_empty() && !self.is_required) {
             return Ok(None);
         }
         let unconfirmed = |reason: &str| {
-            let theorems =
-                proved.iter().map(|plan| TheoremConfirmation::new(&plan.name, Err(reason.to_owned())));
+            let theorems = proved.iter().map(|name| TheoremConfirmation::new(name, Err(reason.to_owned())));
             Confirmation { theorems: theorems.collect(), ..Confirmation::default() }
         };
 
@@ -120,13 +81,11 @@ impl KernelRun<'_> {
                 Err(error) => (None, unconfirmed(&format!("{error:#}"))),
             };
             // The kernel's report leaves out the theorems of extended modules that it has not attempted.
-            for (position, plan) in proved.iter().enumerate() {
-                if confirmation.named(&plan.name).count()
-                    <= proved[..position].iter().filter(|it| it.name == plan.name).count()
+            for (position, name) in proved.iter().enumerate() {
+                if confirmation.named(name).count()
+                    <= proved[..position].iter().filter(|it| *it == name).count()
                 {
-                    confirmation
-                        .theorems
-                        .push(TheoremConfirmation::new(&plan.name, Err(NOT_ATTEMPTED.to_owned())));
+                    confirmation.theorems.push(TheoremConfirmation::new(name, Err(NOT_ATTEMPTED.to_owned())));
                 }
             }
             known::add_known_proofs(run, &mut confirmation, !self.is_required);
@@ -135,9 +94,10 @@ impl KernelRun<'_> {
             }
         }
 
-        let plans = run.front.decomposition.as_ref().map_or(&[][..], |it| &it.tree.theorems);
-        confirmation.theorems.retain(|it| self.is_required || proved.iter().any(|plan| plan.name == it.name));
-        confirmation.theorems.sort_by_key(|it| plans.iter().position(|plan| plan.name == it.name));
+        confirmation.theorems.retain(|it| self.is_required || proved.contains(&it.name));
+        confirmation
+            .theorems
+            .sort_by_key(|it| run.problem.theorems().find(|theorem| run.name(*theorem) == it.name));
         confirmation.is_required = self.is_required;
         self.search_only_model(run, &mut confirmation);
         if let Some(proof) = &mut run.proof {
@@ -148,13 +108,13 @@ impl KernelRun<'_> {
 
     /// Marks the unconfirmed properties that a complete search of a model without parameters shows.
     fn search_only_model(&self, run: &Run, confirmation: &mut Confirmation) {
-        let Some(model) = run.front.model.as_ref().filter(|_| !self.is_required) else { return };
-        let work = crate::search::unit(self.solving);
+        let Some(model) = run.problem.model.as_ref().filter(|_| !self.is_required) else { return };
+        let work = crate::plan::unit(self.solving);
         let names: Vec<String> = confirmation.theorems.iter().map(|it| it.name.clone()).collect();
         for theorem in confirmation.theorems.iter_mut().filter(|it| it.outcome.is_err()) {
             // A theorem of the module may have the name of a property.
             theorem.is_searched = names.iter().filter(|it| **it == theorem.name).count() == 1
-                && model.is_settled_by_search(&theorem.name, work, self.solving);
+                && model.is_settled_by_search(&theorem.name, work, &self.solving.resources);
         }
     }
 
@@ -172,113 +132,46 @@ impl KernelRun<'_> {
             return Ok(Err(STOPPED.to_owned()));
         }
 
-        let is_enforced = cache.is_some_and(Cache::is_enforced);
-        let budget = (!self.is_required).then(|| default_budget(run, solving));
-        let stop = Stop::default();
-        let n_workers = if is_enforced { 0 } else { solving.n_workers.max(1) };
-        let pool =
-            Pool::new((0..n_workers).map(|it| solving.backends.backend(it, &stop)), solving.limits, &stop)
-                .with_budget(budget.unwrap_or(u64::MAX))
-                .with_results(&cache.and_then(|it| it.kernel_results(&entry)).unwrap_or_default());
-        let pool = Arc::new(pool);
-
-        let receiver = self.start(run, &pool)?;
-        let mut found = wait(&receiver, solving.stop, budget.map(watchdog_time))?;
-        let obstacle = match &found {
-            None if solving.stop.is_set() => Some(STOPPED),
-            None => Some(OUT_OF_BUDGET),
-            Some(_) if is_enforced => Some(NOT_CACHED),
-            Some(_) => pool.is_exhausted().then_some(OUT_OF_BUDGET),
-        };
-        stop.set(Reason::Time);
-        if found.is_none() {
-            // Without a solver, the search soon ends with what it has confirmed.
-            found = wait(&receiver, &Stop::default(), Some(TIME_TO_FINISH))?;
-        }
-        tracing::debug!(budget, spent = pool.spent(), "kernel finished");
-
-        if let Some(cache) = cache.filter(|_| !is_enforced) {
-            cache.store_report(&entry, &pool.export());
-        }
-        let (certificate, report) = match found {
-            Some(Ok(found)) => found,
-            Some(Err(error)) => return Ok(Err(error.message)),
-            None => return Ok(Err(obstacle.unwrap_or(STOPPED).to_owned())),
-        };
-        let mut confirmation = confirmation(report, &pool)?;
-        for (theorem, obstacle) in confirmation.theorems.iter_mut().filter_map(|it| Some((it, obstacle?))) {
-            theorem.outcome = theorem.outcome.clone().map_err(|_| obstacle.to_owned());
-        }
-
-        // Another run may find another proof of the same theorems, so only a success is kept.
-        let is_confirmed = |plan: &&TheoremPlan| confirmation.confirms(&plan.name) || plan.is_untyped();
-        if let Some(cache) = cache.filter(|_| !is_enforced && proved_theorems(run).iter().all(is_confirmed)) {
-            cache.store_report(&confirmed_entry, &serde_json::to_string(&confirmation)?);
-        }
-        Ok(Ok((Some(certificate), confirmation)))
-    }
-
-    /// Starts the search on a thread of its own. The kernel cannot be interrupted while it builds terms, so that thread
-    /// is left behind if necessary.
-    fn start(&self, run: &Run, pool: &Arc<Pool>) -> Result<Receiver<::confirm::search::Found>> {
-        let quiet =
-            Solving { on_event: &crate::event::unwatched, on_counterexample: &|_| {}, ..*self.solving };
-        let mut outlines = outline::outlines(run, &quiet)?;
-        let mut source = crate::kernel_source::source(&run.front);
+        let mut outlines = outlines::outlines(run, &solving.unwatched())?;
+        let mut source = run.kernel_source();
         if !self.is_required {
             // `confirm` checks the written proofs of the root module only, so a saved certificate must do without these.
             source.proved.extend(outlines.iter().map(|it| (it.module.clone(), it.written.clone())));
             outlines.iter_mut().for_each(Outline::retain_sorted_proofs);
             outlines.last_mut().into_iter().for_each(Outline::retain_used_library);
         }
+        let budget = (!self.is_required).then(|| default_budget(run, solving));
+        let certified = certify(source, outlines, budget, &entry, Resources { cache, ..solving.resources })?;
 
-        let solver = Arc::clone(pool);
-        let (sender, receiver) = mpsc::channel();
-        let search = move || drop(sender.send(::confirm::search::search(&source, &outlines, &*solver)));
-        ::budget::threads::builder().spawn(search).context("cannot start a thread")?;
-        Ok(receiver)
+        if let (Ok((_, confirmation)), Some(cache)) = (&certified, cache.filter(|it| !it.is_enforced())) {
+            // Another run may find another proof of the same theorems, so only a success is kept.
+            let is_confirmed = |theorem: usize| {
+                confirmation.confirms(run.name(theorem)) || run.kernel_proof(theorem).is_some()
+            };
+            if proved_theorems(run).into_iter().all(is_confirmed) {
+                cache.store_report(&confirmed_entry, &serde_json::to_string(confirmation)?);
+            }
+        }
+        Ok(certified.map(|(certificate, confirmation)| (Some(certificate), confirmation)))
     }
 }
 
 /// The proved theorems of the user's modules. One of the library counts only through those that need it.
-fn proved_theorems(run: &Run) -> Vec<&TheoremPlan> {
-    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
-    let theorems = plans.zip(run.proof.iter().flat_map(|it| &it.verdicts.theorems));
-    let proved =
-        theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved).map(|(plan, _)| plan);
-    proved.filter(|plan| plan.root || !is_standard_file(&run.front.library, plan.span.file)).collect()
-}
-
-/// Waits for a result, unless `stop` is set or the processor time is over.
-fn wait<T>(receiver: &Receiver<T>, stop: &Stop, allowed: Option<Duration>) -> Result<Option<T>> {
-    let stopwatch = Stopwatch::start();
-    while !stop.is_set() && allowed.is_none_or(|allowed| stopwatch.elapsed() < allowed) {
-        match receiver.recv_timeout(TICK) {
-            Ok(result) => return Ok(Some(result)),
-            Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) => return Err(anyhow!("the kernel has crashed")),
-        }
-    }
-    Ok(None)
+fn proved_theorems(run: &Run) -> Vec<usize> {
+    run.proved_theorems().filter(|theorem| !run.problem.is_standard(*theorem)).collect()
 }
 
 /// The name under which the cache has the results of the kernel's last queries for a module.
 fn cache_entry(run: &Run) -> String {
-    format!("kernel {} {}", crate::identity::z3_version(), run.front.identity(false))
+    format!("kernel {} {}", crate::identity::z3_version(), run.problem.identity(false))
 }
 
 /// The name under which the cache has the kernel's result for exactly these sources, theorems and assumptions.
 fn confirmed_entry(run: &Run) -> String {
-    let decomposition = run.front.decomposition.iter();
-    let theorems = decomposition
-        .clone()
-        .flat_map(|it| &it.tree.theorems)
-        .zip(run.proof.iter().flat_map(|it| &it.verdicts.theorems));
-    let proved: Vec<&str> =
-        theorems.filter(|(_, it)| it.status == TheoremStatus::Proved).map(|(it, _)| &*it.name).collect();
-    let assumed: Vec<_> = decomposition.flat_map(|it| &it.program.module.implicit_assumptions).collect();
-    let family = run.front.model.as_ref().map(|model| (&model.family().dropped, &model.family().kept));
+    let proved: Vec<&str> = run.proved_theorems().map(|theorem| run.name(theorem)).collect();
+    let assumed: Vec<_> = added_assumptions(run).collect();
+    let family = run.problem.model.as_ref().map(|model| (&model.family().dropped, &model.family().kept));
 
-    let claims = format!("{:?}", (hash_sources(&run.front.sources), proved, assumed, family));
+    let claims = format!("{:?}", (hash_sources(&run.problem.sources), proved, assumed, family));
     format!("confirmed {} {STAGES} {claims}", cache_entry(run))
 }

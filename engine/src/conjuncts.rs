@@ -13,54 +13,27 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::Result;
-use eval::replay::Counterexample;
+use audit::run::Run;
+use audit::scope::witnesses;
 use infer::{SUM_NAME, sum_definition, used_names};
 use lang::ast::{self, Statement, UnitKind};
 use lang::diag::{Code, Diagnostic};
-use lang::parse;
-use lang::source::Span;
+use problem::Problem;
+use problem::conjuncts::{PREFIX, SOURCE, definitions, is_conjunct_name};
+use problem::select::Selection;
+use problem::source::Source;
+use project::load::{LoadedModule, add_standard};
+use sorted_prover::answers::{Answer, Judged, Judging, Obstacle, Origin, PASS, Support};
+use sorted_prover::decomposed::{PLAIN, TRAILS};
+use sorted_prover::solving::Solving;
 use verdict::exit::ExitStatus;
 use verdict::theorem::TheoremStatus;
-use verdict::times::StageTimes;
 use verdict::wording::listed;
 
-use crate::attempt::Solving;
-use crate::driver::{self, Front, Purpose, Run, Until};
-use crate::evidence::ViolatingTrace;
-use crate::load::{LoadedModule, add_standard};
-use crate::model;
-use crate::model::sampled_counterexamples::SampledCounterexample;
-use crate::scope::witnesses;
-use crate::select::Selection;
+use crate::driver::{self, Purpose, Request};
 
-/// The start of the names of conjuncts: `Conjunct1`, `Conjunct2` and so on. Such definitions of a module are always
-/// judged.
-const PREFIX: &str = "Conjunct";
-/// The name of the source that holds the conjuncts of the caller.
-pub const SOURCE: &str = "conjuncts";
-/// The number of counterexamples to induction that are made small, and that a report shows by default.
-pub const N_SHOWN_STEPS: usize = 3;
 /// The standard modules that a conjunct may use although the module does not extend them.
 const STANDARD: [&str; 3] = ["Integers", "FiniteSets", "Sequences"];
-
-/// The start of the ids of the obligations in which all conjuncts are assumed, before the number of the pass.
-pub const PASS: &str = "try";
-
-/// The options of judging.
-#[derive(Clone, Debug, Default)]
-pub struct Judging {
-    /// Whether no proof is attempted once there is a counterexample.
-    pub stops_at_counterexample: bool,
-    /// The open obligations that get the solver's full budget, and that the run keeps for an explanation.
-    pub only: Option<Selection>,
-}
-
-impl Judging {
-    /// Whether the user has asked about the obligation with this id.
-    pub fn selects(&self, id: &str) -> bool {
-        self.only.as_ref().is_some_and(|it| it.selects(id, None))
-    }
-}
 
 /// The result of judging.
 #[derive(Debug)]
@@ -82,129 +55,11 @@ pub struct Prelude {
     sum: String,
 }
 
-/// A property or a conjunct with its answer.
-#[derive(Clone, Debug)]
-pub struct Judged {
-    /// The name of its definition or theorem.
-    pub name: String,
-    /// That name in the source.
-    pub span: Span,
-    /// Its index among the facts of the run's module, unless the model check has refuted it.
-    pub fact: Option<usize>,
-    /// Where it comes from.
-    pub origin: Origin,
-    /// What is known of it.
-    pub answer: Answer,
-}
-
-/// Where a judged formula comes from.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Origin {
-    /// A theorem of the module, or a property of its configuration.
-    Property,
-    /// A definition of the module.
-    Definition,
-    /// A conjunct that the caller has given, with its text.
-    New(String),
-}
-
-/// What is known of a formula.
-#[derive(Clone, Debug)]
-pub enum Answer {
-    /// A reachable state of the configured model falsifies it, or leaves it undefined. The diagnostic has the trace.
-    Violated(Box<Diagnostic>),
-    /// A trace of another small instance falsifies it.
-    False(Box<ViolatingTrace>),
-    /// A step falsifies it from a state that satisfies all formulas that are not false.
-    NotInductive(Box<Counterexample>),
-    /// The search without sorts has found a trace or a step that falsifies it.
-    Sampled(Box<SampledCounterexample>),
-    /// No such step was found, but neither was a proof.
-    NotProved(Obstacle),
-    /// It is proved.
-    Proved(Support),
-}
-
-/// What a proof uses directly.
-#[derive(Clone, Debug, Default)]
-pub struct Support {
-    /// The other properties and conjuncts.
-    pub names: Vec<String>,
-    /// Whether it also uses types or conjuncts that this run or an earlier one has inferred.
-    pub is_inferred: bool,
-}
-
-/// Why a formula without a counterexample is not proved.
-#[derive(Clone, Debug)]
-pub enum Obstacle {
-    /// Its induction needs these formulas, which are not proved.
-    Needs {
-        /// Their names.
-        names: Vec<String>,
-        /// Whether all formulas together preserve it in a small instance.
-        holds_if_small: bool,
-    },
-    /// Its proof waits until no other formula has a counterexample.
-    Postponed {
-        /// Whether all formulas together preserve it in a small instance.
-        holds_if_small: bool,
-    },
-    /// The solver has left an obligation open.
-    Open {
-        /// Its id.
-        id: String,
-        /// The action of the obligation, or its other role.
-        step: String,
-        /// The conjunct, or the term that may be undefined.
-        span: Span,
-        /// What probably blocks the proof.
-        cause: String,
-        /// Whether all formulas together preserve it in a small instance.
-        holds_if_small: bool,
-    },
-    /// It is no invariant or step property, or was not attempted for this reason.
-    Other(String),
-}
-
-impl Answer {
-    /// The answer in words.
-    pub fn label(&self) -> &'static str {
-        match self {
-            Self::Violated(_) | Self::False(_) => "false",
-            Self::Sampled(found) if found.is_violation() => "false",
-            Self::NotInductive(_) | Self::Sampled(_) => "not inductive",
-            Self::NotProved(
-                Obstacle::Needs { holds_if_small: true, .. }
-                | Obstacle::Postponed { holds_if_small: true }
-                | Obstacle::Open { holds_if_small: true, .. },
-            ) => "inductive on small instances, not proved",
-            Self::NotProved(_) => "not proved",
-            Self::Proved(_) => "proved",
-        }
-    }
-
-    /// Whether it has a trace or a step.
-    pub fn is_counterexample(&self) -> bool {
-        !matches!(self, Self::NotProved(_) | Self::Proved(_))
-    }
-
-    /// Whether it has a counterexample to induction.
-    pub fn is_not_inductive(&self) -> bool {
-        self.is_counterexample() && !self.is_false()
-    }
-
-    /// Whether the formula is no invariant.
-    pub fn is_false(&self) -> bool {
-        matches!(self, Self::Violated(_) | Self::False(_))
-            || matches!(self, Self::Sampled(it) if it.is_violation())
-    }
-}
-
 impl Judgment {
     /// How the search has ended: with success if everything has a proof, and with a refutation only for the configured
     /// model. The exit code also depends on the kernel.
     pub fn search_status(&self) -> ExitStatus {
-        let of_run = driver::search_status(&self.run);
+        let of_run = audit::run::search_status(&self.run);
         if self.judged.is_empty() || matches!(of_run, ExitStatus::Internal | ExitStatus::Vacuous) {
             return of_run.and(ExitStatus::NothingSelected);
         }
@@ -222,42 +77,16 @@ impl Judgment {
             self.run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
         // The theorems of an inner module are not among those that are judged.
         let is_stale =
-            self.run.front.diagnostics.iter().any(|it| it.code == crate::omissions::STALE_TRANSLATION);
+            self.run.problem.diagnostics.iter().any(|it| it.code == project::omissions::STALE_TRANSLATION);
         let of_source = if is_stale { ExitStatus::Undecided } else { ExitStatus::Proved };
         self.judged.iter().map(status).fold(of_verdicts.and(of_source), ExitStatus::and)
     }
-}
-
-/// Whether a module has definitions that are judged without being named.
-pub fn has_saved_conjuncts(root: &ast::Module) -> bool {
-    !saved_conjuncts(root).is_empty()
-}
-
-/// The names of those definitions.
-pub(crate) fn saved_conjuncts(root: &ast::Module) -> Vec<String> {
-    definitions(root).map(|name| name.text.clone()).filter(|name| is_conjunct_name(name)).collect()
-}
-
-/// The place of the name of one of them.
-pub(crate) fn definition_span(root: &ast::Module, name: &str) -> Option<Span> {
-    definitions(root).find(|it| it.text == name).map(|it| it.span)
 }
 
 /// Whether an id has the form of one that only judging creates.
 pub fn is_obstacle_id(id: &str) -> bool {
     let is_pass = |part: &str| part.strip_prefix(PASS).is_some_and(|number| number.parse::<u32>().is_ok());
     id.split('.').any(|part| is_conjunct_name(part) || is_pass(part))
-}
-
-fn is_conjunct_name(name: &str) -> bool {
-    name.strip_prefix(PREFIX).is_some_and(|number| number.parse::<u32>().is_ok())
-}
-
-fn definitions(root: &ast::Module) -> impl Iterator<Item = &ast::Name> {
-    root.units.iter().filter_map(|unit| {
-        let UnitKind::Operator(definition) = &unit.kind else { return None };
-        definition.params.is_empty().then_some(&definition.name)
-    })
 }
 
 /// Judges conjuncts, each a formula or the name of a definition, with the properties of a module whose configuration
@@ -280,13 +109,13 @@ pub fn judge_with(
     solving: &Solving<'_>,
 ) -> Result<Judgment> {
     let candidates = candidates(loaded, conjuncts);
-    let (mut front, prelude) = well_formed(file, loaded, &candidates);
+    let (mut problem, prelude) = well_formed(file, loaded, &candidates);
     // An error of sort inference leaves a typed module, and the kernel may still prove the theorems that it concerns.
-    if front.typed.is_none() {
-        return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), prelude });
+    if problem.typed.is_none() {
+        return Ok(Judgment { run: Run::unproved(problem, None), judged: Vec::new(), prelude });
     }
 
-    let violated = front.model.as_ref().map_or_default(|model| model.violated_invariants(solving));
+    let violated = problem.model.as_ref().map_or_default(|model| model.violated_invariants(solving));
     let origin = |name: &str| {
         candidates.iter().find(|(it, _)| it == name).map_or(Origin::Property, |(_, origin)| origin.clone())
     };
@@ -299,26 +128,24 @@ pub fn judge_with(
     };
     let violated: Vec<Judged> = violated.into_iter().map(of_violation).collect();
     for judged in &violated {
-        (solving.on_answer)(&front, judged);
+        (solving.on_answer)(&problem, judged);
     }
 
     let is_violated = |name: &str| violated.iter().any(|it| it.name == name);
     if !violated.is_empty() {
-        let Front { sources, mut ast, library, model, .. } = front;
+        let Problem { sources, mut ast, library, model, .. } = problem;
         ast.units.retain(|unit| !theorem_name(unit).is_some_and(is_violated));
-        let loaded = LoadedModule::from_parsed(sources, ast, library, model);
-        front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
+        let loaded = Source::from_parsed(sources, ast, library, model);
+        problem = problem::pose(file, loaded);
     }
 
-    if judging.only.is_some() {
-        front.extras = Until::Trails.extras();
-    }
-    front.purpose = Purpose::Judge(judging);
+    let extras = if judging.only.is_some() { TRAILS } else { PLAIN };
+    let request = Request { purpose: Purpose::Judge(judging), ..Request::new(problem, extras) };
     let report_answer = solving.on_answer;
-    let on_answer = |front: &Front, judged: &Judged| {
+    let on_answer = |problem: &Problem, judged: &Judged| {
         // What is false without the bounding overrides is judged again with them.
-        if !judged.answer.is_false() || front.model.iter().all(|model| model.family().dropped.is_empty()) {
-            report_answer(front, &Judged { origin: origin(&judged.name), ..judged.clone() });
+        if !judged.answer.is_false() || problem.model.iter().all(|model| model.family().dropped.is_empty()) {
+            report_answer(problem, &Judged { origin: origin(&judged.name), ..judged.clone() });
         }
     };
     // Only a success is reported with its scope.
@@ -329,7 +156,7 @@ pub fn judge_with(
         }
     };
     let run = driver::prove_with(
-        front,
+        request,
         &Selection::default(),
         &Solving { on_answer: &on_answer, ..*solving },
         &finish,
@@ -385,11 +212,11 @@ pub fn definitions_text<'c>(
 }
 
 /// The module with the candidates and the fewest standard modules that they need, or else with its errors.
-fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin)]) -> (Front, Prelude) {
-    let analyze = |loaded| driver::front(file, loaded, StageTimes::default(), Until::Typed);
+fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin)]) -> (Problem, Prelude) {
+    let analyze = |loaded: Source| problem::pose(file, loaded);
     let call = format!("{SUM_NAME}(");
     let has_sum = candidates.iter().any(|(_, it)| matches!(it, Origin::New(text) if text.contains(&call)));
-    let module = has_sum.then(|| analyze(loaded.clone()).typed).flatten();
+    let module = has_sum.then(|| analyze(loaded.clone().into()).typed).flatten();
     let without_sum = module.filter(|it| !used_names(it).contains(SUM_NAME));
     let sum = without_sum.map_or_default(|it| sum_definition(&it, SUM_NAME));
 
@@ -405,7 +232,7 @@ fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin
     }
 
     let mut fronts = import_choices().into_iter().skip(1).map(with);
-    fronts.find(|(front, _)| front.typed.is_some()).unwrap_or(plain)
+    fronts.find(|(problem, _)| problem.typed.is_some()).unwrap_or(plain)
 }
 
 /// The sets of standard modules that may be imported for new conjuncts, the smallest first.
@@ -419,16 +246,14 @@ pub fn import_choices() -> Vec<Vec<&'static str>> {
 }
 
 /// Adds the definitions of the new candidates to a module, and a theorem for each candidate and property.
-fn with_candidates(
-    mut loaded: LoadedModule,
-    candidates: &[(String, Origin)],
-    prelude: &Prelude,
-) -> LoadedModule {
+fn with_candidates(mut loaded: LoadedModule, candidates: &[(String, Origin)], prelude: &Prelude) -> Source {
     let new = candidates.iter().filter_map(|(name, origin)| {
         if let Origin::New(text) = origin { Some((name.as_str(), text.as_str())) } else { None }
     });
-    let text = format!("---- MODULE Conjuncts ----\n{}====\n", definitions_text(new.clone(), prelude));
-    let parsed = parse::parse(loaded.sources.add(SOURCE, text.as_str()), &text);
+    let text = definitions_text(new.clone(), prelude);
+    let parsed =
+        lang::parse::parse_declarations(&mut loaded.sources, SOURCE, "Conjuncts", text.trim_suffix('\n'));
+    let text = loaded.sources.files.iter().next_back().map_or_default(|it| it.text.to_string());
     if !parsed.has_errors() {
         let names: Vec<&str> = new.map(|(name, _)| name).collect();
         loaded.diagnostics.extend(extra_unit(&parsed.value, &names, &text));
@@ -451,8 +276,7 @@ fn with_candidates(
     // The proof of a step may assume the earlier formulas after it, so a property may just follow from the conjuncts.
     config.invariants.splice(0..0, added);
 
-    model::prepare_for(&mut loaded, &config);
-    loaded
+    Source::with_config(loaded, &config)
 }
 
 /// An error if the text of a conjunct goes on after its formula: with an `ASSUME`, a definition or the end of the
@@ -494,7 +318,7 @@ pub(crate) fn theorem_name(unit: &ast::Unit) -> Option<&str> {
 
 /// The answers for the theorems of a run. Only a verdict can say that one is proved.
 fn answers(run: &Run, origin: &dyn Fn(&str) -> Origin) -> Vec<Judged> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let other = |why: &str| Answer::NotProved(Obstacle::Other(why.to_owned()));

@@ -7,21 +7,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
+use audit::run::{Run, search_status};
 use lang::ast::UnitKind;
 use lang::config::{self, Config};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::read;
 use lang::source::{SourceMap, Span};
+use project::configuration::{has_extension, is_module, module_path};
+use project::load::{self, LoadedModule, has_theorem};
 use verdict::exit::ExitStatus;
 use verdict::theorem::TheoremStatus;
-use verdict::times::StageTimes;
 use verdict::wording::listed;
 use walkdir::{DirEntry, WalkDir};
 
-use crate::configuration::{has_extension, is_module, module_path};
 use crate::conjuncts::theorem_name;
-use crate::driver::{self, Run, Until, search_status};
-use crate::load::{self, LoadedModule, has_theorem};
 
 /// The start of a comment in a configuration that is meant for us.
 const DIRECTIVE: &str = "paxprove:";
@@ -235,14 +234,14 @@ pub fn failed_run(path: &Path, message: &str) -> Run {
     let code = Code(if has_extension(path, "cfg") { "invalid-configuration" } else { "unreadable-file" });
     let loaded = LoadedModule {
         diagnostics: vec![Diagnostic::error(code, message, start, "not checked")],
-        ..LoadedModule::from_parsed(sources, root, Vec::new(), None)
+        ..LoadedModule::from_parsed(sources, root, Vec::new())
     };
-    Run { front: driver::front(path, loaded, StageTimes::default(), Until::Typed), proof: None, model: None }
+    Run::unproved(problem::pose(path, loaded), None)
 }
 
 /// Whether a run has found the violation that its configuration expects. If not, the run gets an error.
 pub fn expect_violation(run: &mut Run, property: &str) -> bool {
-    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+    let plans = run.decomposition.iter().flat_map(|it| &it.tree.theorems);
     let mut verdicts = plans.zip(run.proof.iter().flat_map(|proof| &proof.verdicts.theorems));
     let is_refuted =
         verdicts.any(|(plan, it)| plan.name == property && matches!(it.status, TheoremStatus::Refuted(_)));
@@ -251,7 +250,7 @@ pub fn expect_violation(run: &mut Run, property: &str) -> bool {
         return true;
     }
 
-    if let Some((outcome, model)) = run.model.as_mut().zip(run.front.model.as_ref()) {
+    if let Some((outcome, model)) = run.model.as_mut().zip(run.problem.model.as_ref()) {
         let message = format!("`{property}` must be violated, but no violation of it was found");
         let error = Diagnostic::error(Code("not-honored"), message, model.span(), "expects a violation");
         outcome.fail(error.note(outcome.check.summary()));

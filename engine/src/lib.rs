@@ -1,41 +1,24 @@
-//! The proof engine: takes a module from its source to the verdicts on its theorems.
+//! The engine: decides which method works on a problem next and for how long, for each family of models.
 //!
 //! ```text
-//! text ─parse→ ast ─resolve→ resolved ─check→ typed ─decompose→ obligations
-//!      ─lower→ verification condition ─discharge→ outcome ─judge→ verdict
+//! problem ─search→ ledger ─audit→ run ─confirm→ run
 //! ```
 
 mod account;
-pub mod assumptions;
-pub mod attempt;
-pub mod cache;
-pub mod configuration;
+pub mod cached_proof;
 pub mod confirm;
 pub mod conjuncts;
 pub mod driver;
-pub mod event;
-pub mod evidence;
+mod families;
 pub mod folder;
 pub mod identity;
-pub mod imported;
-mod impossible_strings;
-pub mod kernel_source;
-pub mod load;
-pub mod model;
-pub mod omissions;
+mod model_check;
 pub mod options;
-pub mod recheck;
-pub mod resources;
+mod plan;
 pub mod saved;
-pub mod scope;
-pub mod search;
-pub mod select;
+mod schedule;
+mod search;
 pub mod session;
-pub mod shard;
-pub mod solvers;
-pub mod statement_form;
-pub mod statuses;
-pub mod unfinished;
-pub mod vacuity;
-pub mod wording;
-pub mod written;
+pub mod single_steps;
+mod strict;
+mod turns;

@@ -7,21 +7,6 @@ use std::time::Duration;
 
 use solver::backend::Limits;
 
-/// The modules to load and the parts of them to prove.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ProofRequest {
-    /// The modules, as the user named them.
-    pub files: Vec<PathBuf>,
-    /// Additional directories that are searched for referenced modules.
-    pub include: Vec<PathBuf>,
-    /// Globs over obligation ids and theorem names. An empty list selects everything.
-    pub only: Vec<String>,
-    /// State predicates to prove as invariants, in addition to the modules' theorems.
-    pub invariants: Vec<String>,
-    /// The TLC configuration, if not the one with the module's name.
-    pub config: Option<PathBuf>,
-}
-
 /// The default of [`Options::search`].
 pub(crate) const DEFAULT_SEARCH: u32 = 10;
 

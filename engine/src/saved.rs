@@ -8,17 +8,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
+use audit::run::Run;
+use cache::entry::{self, Entry};
 use lang::ast;
 use lang::source::SourceMap;
+use problem::shard::{Shard, Shards};
+use problem::source::{ProofRequest, load_main};
+use project::texts::hash_sources;
 use serde::{Deserialize, Serialize};
 use solver::canonical::{ENCODING, Key, solver_build};
+use sorted_prover::search::stored::StoredProof;
 
-use crate::cache::entry::{self, Entry};
-use crate::driver::{Run, load_main};
 use crate::identity;
-use crate::options::{Options, ProofRequest};
-use crate::search::stored::StoredProof;
-use crate::shard::{Shard, Shards};
+use crate::options::Options;
 
 /// A saved run, or one shard of it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -52,9 +54,9 @@ pub struct SavedProof {
 
 impl SavedProof {
     /// The proof of a run, if it has needed a search.
-    pub fn of(Run { front, proof, .. }: &Run) -> Option<Self> {
+    pub fn of(Run { problem, proof, .. }: &Run) -> Option<Self> {
         let proof = proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty())?;
-        Some(Self { file: front.file.clone(), module: front.ast.name.text.clone(), proof })
+        Some(Self { file: problem.file.clone(), module: problem.ast.name.text.clone(), proof })
     }
 }
 
@@ -119,8 +121,9 @@ impl RunParameters {
             allows_deadlock,
             dump_smt: _,
         } = options;
-        let file =
-            |run: &Run| (run.front.file.clone(), hash_own_sources(&run.front.sources, &run.front.library));
+        let file = |run: &Run| {
+            (run.problem.file.clone(), hash_own_sources(&run.problem.sources, &run.problem.library))
+        };
         // The modules of one file are adjacent, and the main one represents them all.
         let mut files: Vec<_> = runs.iter().map(file).collect();
         files.dedup_by(|next, main| next.0 == main.0);
@@ -173,7 +176,7 @@ impl RunParameters {
     pub fn ensure_same_sources(&self) -> Result<()> {
         let (wanted, _) = self.to_request(None);
         for (file, hash) in &self.files {
-            let loaded = load_main(file, &wanted)?;
+            let loaded = load_main(file, &wanted)?.module;
             ensure!(
                 may_be_same(hash, &loaded.sources, &loaded.library),
                 "`{}` or a module that it extends has changed since these runs were saved: prove it again, \
@@ -210,21 +213,11 @@ fn may_be_same(hash: &str, sources: &SourceMap, library: &[ast::Module]) -> bool
 fn hash_own_sources(sources: &SourceMap, library: &[ast::Module]) -> String {
     let mut own = SourceMap::default();
     for (id, file) in sources.files.iter_enumerated() {
-        if !crate::load::is_standard_file(library, id) {
+        if !project::load::is_standard_file(library, id) {
             own.files.push(file.clone());
         }
     }
     format!("{OWN_PREFIX}{}", hash_sources(&own))
-}
-
-/// Hashes the contents of all source files, without their names.
-pub fn hash_sources(sources: &SourceMap) -> String {
-    let mut hasher = blake3::Hasher::new();
-    for file in &sources.files {
-        hasher.update(&(file.text.len() as u64).to_le_bytes());
-        hasher.update(file.text.as_bytes());
-    }
-    hasher.finalize().to_hex().to_string()
 }
 
 /// The header of a saved run. The digit is the format version.
@@ -318,8 +311,8 @@ fn first_difference(one: &RunParameters, other: &RunParameters) -> Option<&'stat
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cache::entry::Answer;
-    use vcgen::vc::Vc;
+    use cache::entry::Answer;
+    use cache::entry::SolverIdentity;
 
     fn run(shard: &str, seed: u32, answers: Vec<Answer>) -> (PathBuf, SavedRun) {
         let asked = RunParameters {
@@ -340,8 +333,19 @@ mod tests {
             allow_dead_action: false,
             allow_deadlock: false,
         };
-        let key = Key::of(&Vc::default(), 0);
-        let answers = answers.into_iter().map(|answer| Entry::for_test(key, answer)).collect();
+        let key = "0".repeat(64).parse::<Key>().unwrap();
+        let by = SolverIdentity::current();
+        let entry = |answer| Entry {
+            key,
+            by: by.clone(),
+            is_shared: false,
+            answer,
+            stages: Vec::new(),
+            had_hint: false,
+            rlimit: 1,
+            time_us: 1,
+        };
+        let answers = answers.into_iter().map(entry).collect();
         (
             PathBuf::from(shard),
             SavedRun { asked, shard: shard.parse().unwrap(), answers, proofs: Vec::new(), steps: None },

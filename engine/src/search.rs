@@ -1,74 +1,35 @@
-//! The proof search: runs the `schedule` on one `Pool` of goals and derivations.
-//!
-//! A *goal* is a theorem, and a *derivation* is one attempt at it, or at auxiliary invariants. A *step* of the schedule
-//! has a share of the work, and usually a *task* for each goal. A task either gives the solver more effort for a
-//! derivation, or asks a *proposer* for invariants, assumptions, liveness rules or counterexamples. Tasks only add to
-//! the pool, so no proof is ever lost, and no task can make a verdict: [`crate::statuses`] judges the derivations that are
-//! reported.
-//!
-//! Invariant: the tasks that run, and their results, depend on neither the number of workers nor the load of the
-//! machine, unless the watchdog cancels them.
-
-mod alternatives;
-pub mod auxiliary;
-mod candidate_filter;
-mod conclusion;
-mod dependencies;
-mod earlier_proofs;
-mod explanation;
-mod goal_sets;
-mod judging;
-mod plan;
-mod pool;
-mod proposers;
-mod prover;
-mod schedule;
-mod step_results;
-mod steps;
-pub mod stored;
-mod tasks;
-pub(crate) mod typed_formulas;
+//! The search for the proofs of one family: runs the [schedule](crate::schedule), and collects what has been found.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::Result;
-use budget::Budget;
-use lang::typed::Module;
-use solver::discharge::CallCache;
-use vcgen::decompose::Decomposition;
-use vcgen::step_limit::StepLimit;
+use audit::Found;
+use instances::continued_check::ContinuedCheck;
+use lang::diag::{Code, Diagnostic};
+use problem::Problem;
+use problem::ledger::{Finding, KernelProofs, Ledger};
+use problem::select::Selection;
+use project::files;
+use resources::query_file_name;
+use sorted_prover::search::stored::StoredProof;
+use sorted_prover::search::{self as sorted, Assignment, Storage};
+use sorted_prover::solving::Solving;
+use sorted_prover::unused_predicates::with_synthetic_uses;
+use untyped_prover::induction::Inductions;
+use untyped_prover::written::CheckedProofs;
 
-use self::earlier_proofs::EarlierProofs;
-use self::judging::Answers;
-use self::plan::Plan;
-use self::pool::Pool;
-use self::proposers::invariants::Invariants;
-use self::proposers::liveness::Liveness;
-use self::prover::Prover;
-use self::prover::assumptions::Offer;
-use self::prover::untyped::Untyped;
-use self::schedule::Replay;
-use self::step_results::StepResults;
-use self::steps::StepBudget;
-use self::stored::StoredProof;
 use crate::account::Account;
-use crate::attempt::Solving;
-use crate::driver::Front;
-use crate::model::continued_check::ContinuedCheck;
-use crate::resources::timed;
-use crate::select::Selection;
-use crate::statuses::Verdicts;
-pub(crate) use conclusion::{Conclusion, Results};
-pub use conclusion::{Findings, INFERENCE, OPEN_STEPS, is_cut_off};
-pub(crate) use plan::unit;
-pub(crate) use schedule::{ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY};
-use verdict::theorem::TheoremStatus;
+use crate::cached_proof;
+use crate::driver::{Purpose, Request, prove_import};
+use crate::plan::Plan;
+use crate::schedule::{Replay, Schedule};
+use crate::turns::Turns;
 
-/// What a search is asked to prove.
+/// The terms on which one family is searched.
 #[derive(Clone, Copy)]
-pub(crate) struct Request<'a> {
+pub(crate) struct Terms<'a> {
     pub(crate) selection: &'a Selection,
     /// The only theorems that are attempted or assumed, if another search has reported on all.
     pub(crate) goals: Option<&'a BTreeSet<String>>,
@@ -79,121 +40,100 @@ pub(crate) struct Request<'a> {
     pub(crate) kept: Duration,
     /// Whether the account limits the obligations that the author has written, even without a TLC model.
     pub(crate) is_all_charged: bool,
+    /// The results for the written proofs, once some family has checked them.
+    pub(crate) written: &'a OnceLock<CheckedProofs>,
 }
 
-/// The prover and the proposers of a search. Sessions of inference borrow from a storage that lives for `'s`.
-struct Search<'a, 's> {
-    request: Request<'a>,
-    prover: Prover<'a>,
-    invariants: Invariants<'s>,
-    liveness: Liveness,
-    answers: Answers,
-    /// The rest of the model check, until the schedule asks for it.
-    model_check: Option<ContinuedCheck<'a>>,
-
-    /// The work that the account had for this search at its start.
-    allowance: Duration,
-    /// The work that the current step must leave in the account.
-    kept: Duration,
-    step_budget: StepBudget,
-    /// Whether a task has lacked work, since the last sorted round began.
-    is_cut_off: bool,
-    has_met_watchdog: bool,
-    has_lacked_memory: bool,
-}
-
-/// Whether some theorem has an obligation that is not proved, or depends on such a theorem.
-pub(crate) fn has_open_theorem(verdicts: &Verdicts) -> bool {
-    verdicts.theorems.iter().any(|it| {
-        matches!(
-            it.status,
-            TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_) | TheoremStatus::Blocked { .. }
-        )
-    })
-}
-
-/// Proves the requested theorems of a module, starting from a stored proof. The decomposition may have derivations.
-/// An error means that a query could not be written to a file.
-pub(crate) fn prove(
-    front: &Front,
-    module: &Module,
-    decomposition: Decomposition,
-    stored: &StoredProof,
-    request: Request<'_>,
+/// Searches for proofs, unless the module has errors or the run is canceled. The request gives up its decomposition.
+pub(crate) fn search(
+    request: &mut Request,
+    terms: Terms<'_>,
     solving: &Solving<'_>,
-) -> Result<Conclusion> {
-    let plan = Plan::choose(front, &decomposition.program, request, solving);
-    let (calls, storage) = (CallCache::default(), infer::Storage::default());
-    let prover = Prover {
-        front,
-        plan: &plan,
-        selection: request.selection.clone(),
-        settings: Solving { calls: solving.calls.or(Some(&calls)), ..*solving },
-        stop: solving.stop.clone(),
-        budget: Budget::UNLIMITED,
-        limit: Budget::UNLIMITED,
-        times: front.times,
-        assumptions: Offer::new(module.clone(), &decomposition),
-        pool: Pool::new(decomposition, request.goals),
-        earlier_proofs: EarlierProofs::default(),
-        untyped: Untyped::default(),
-        n_sampled_instances: 0,
-        steps: plan.is_judged.then(|| StepResults::load(front, solving)),
-    };
-    // A selection asks about particular obligations, whatever the model does.
-    let continues_check = plan.varies_derivations
-        && !plan.is_judged
-        && solving.search.is_some()
-        && request.selection.is_everything()
-        && request.goals.is_none();
-    let model = front.model.as_ref().filter(|_| continues_check);
-    let mut search = Search {
-        request,
-        prover,
-        invariants: Invariants::new(&storage, module),
-        liveness: Liveness::default(),
-        answers: Answers::default(),
-        model_check: model.and_then(|model| ContinuedCheck::new(model, plan.model_check_work, solving)),
-        allowance: request.account.left().saturating_sub(request.kept),
-        kept: request.kept,
-        step_budget: StepBudget::UNLIMITED,
-        is_cut_off: false,
-        has_met_watchdog: false,
-        has_lacked_memory: false,
-    };
-    if plan.explanation.is_some() {
-        search.kept += search.explanation_share();
+) -> Result<Option<Found>> {
+    if let (Purpose::Infer(_), Some(typed)) = (&request.purpose, &request.problem().typed) {
+        request.decomposed.problem.typed = Some(with_synthetic_uses(request.problem(), typed));
+        request.decomposed.decomposition = None;
     }
+    request.decomposed.prepare_search(solving.stop);
+    let plan = &Plan::choose(request, terms, solving);
+    let decomposition = request.decomposed.decomposition.take();
+    let problem = request.problem();
+    let Some((decomposition, module)) = decomposition.zip(problem.typed.as_ref()) else { return Ok(None) };
 
-    let opening = request.account.clone();
-    if search.run_schedule(stored)? == Replay::Fails {
+    let storage = Storage::default();
+    let assignment =
+        Assignment { problem, module, selection: terms.selection, strategy: &plan.sorted, prove_import };
+    let model = problem.model.as_ref().filter(|_| plan.continues_model_check);
+    let mut schedule = Schedule {
+        plan,
+        terms,
+        solving,
+        turns: Turns::new(problem, open_ledger(problem, plan, terms), plan, terms, solving.resources),
+        sorted: sorted::Search::new(assignment, decomposition, &storage, solving),
+        inductions: Inductions::new(plan.untyped.clone()),
+        model_check: model
+            .and_then(|model| ContinuedCheck::new(model, plan.sorted.model_check_work, solving)),
+    };
+
+    let opening = terms.account.clone();
+    if schedule.run(&cached_proof::starting_point(request, terms.selection, solving))? == Replay::Fails {
         // A stored proof that does not fit leaves nothing behind, not even its cost.
-        request.account.restore(&opening);
-        search.replace_pool(module.clone());
-        search.run_schedule(&StoredProof::default())?;
+        terms.account.restore(&opening);
+        schedule.turns.ledger = open_ledger(problem, plan, terms);
+        schedule.sorted.restart(&mut schedule.turns.times);
+        schedule.inductions.restart();
+        schedule.run(&StoredProof::default())?;
     }
-    search.model_check = None;
 
-    if let Some(steps) = search.prover.steps.take() {
-        steps.store(front, solving);
+    let Schedule { turns, sorted, model_check, .. } = schedule;
+    drop(model_check);
+    let kernel = turns.ledger.kernel_proofs(problem);
+    dump_queries(&kernel, solving)?;
+    let mut sorted = sorted.conclude(&turns.ledger, &kernel, turns.times, turns.is_out_of_time())?;
+    if turns.has_met_watchdog() && sorted.has_open_goal {
+        sorted.warnings.push(watchdog_warning(terms.account.time_allowed(), problem.ast.name.span));
     }
-    conclusion::conclude(search)
+    cached_proof::store(request, terms.selection, solving, &sorted.stored, &mut sorted.findings);
+    let limit = turns.limit(sorted.has_open_goal);
+    Ok(Some(Found {
+        ledger: turns.ledger,
+        kernel,
+        sorted,
+        limit,
+        judging: request.purpose.judging().cloned(),
+    }))
 }
 
-impl Search<'_, '_> {
-    /// Gives the prover an empty pool for a module.
-    fn replace_pool(&mut self, module: Module) {
-        let prover = &mut self.prover;
-        let (front, limit) = (prover.front, StepLimit::new(Arc::clone(prover.settings.stop.flag())));
-        let mut decomposition =
-            timed(&mut prover.times.decompose, || Decomposition::new(&module, limit, front.extras).value);
-        decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
-
-        let imports = std::mem::take(&mut prover.pool.imports);
-        (prover.assumptions, prover.earlier_proofs) =
-            (Offer::new(module, &decomposition), EarlierProofs::default());
-        prover.pool = Pool::new(decomposition, self.request.goals);
-        prover.pool.imports = imports;
-        prover.untyped.forget_proofs();
+/// A ledger with what other families have settled.
+fn open_ledger(problem: &Problem, plan: &Plan, terms: Terms<'_>) -> Ledger {
+    let mut ledger = Ledger::new(problem, terms.selection, plan.sorted.may_prove_untyped);
+    let is_left_out =
+        |theorem: &usize| terms.goals.is_some_and(|goals| !goals.contains(&problem.facts()[*theorem].name));
+    let closed = problem.theorems().filter(is_left_out).map(Finding::Closed);
+    for finding in
+        closed.chain(terms.written.get().map(|checked| Finding::Written(checked.for_problem(problem))))
+    {
+        ledger.add(problem, finding);
     }
+    ledger
+}
+
+/// Writes the queries of the kernel's proofs, if the user has asked for all queries.
+fn dump_queries(kernel: &KernelProofs, solving: &Solving<'_>) -> Result<()> {
+    for reported in &kernel.goals {
+        if let Some((folder, query)) = solving.dump_smt.zip(reported.goal.query.as_ref()) {
+            files::write(
+                &folder.join(query_file_name(&reported.id)),
+                untyped::pool::to_smtlib(query, solving.limits),
+            )?;
+        }
+    }
+    Ok(())
+}
+
+fn watchdog_warning(allowed: Duration, at: lang::source::Span) -> Diagnostic {
+    let message =
+        format!("the watchdog has ended the search after {} seconds of processor time", allowed.as_secs());
+    let error = Diagnostic::error(Code("out-of-time"), message, at, "a faster machine may prove more");
+    error.help("raise `--search`, or choose one property with `--invariant`").warning()
 }

@@ -4,32 +4,30 @@
 //! proofs can run concurrently, each with its own [`Stop`]. The root module is passed as source text, because
 //! a file need not be named after its module and an editor may have unsaved changes. Referenced modules are
 //! looked up by name.
-//!
-//! ```text
-//! Text, SourceProvider ─analyse→ Front (diagnostics, trees, obligations) ─prove→ Run (verdicts, evidence)
-//! ```
 
 use std::path::Path;
 
 use anyhow::Result;
 use budget::stop::Stop;
+use cache::Cache;
+use problem::Problem;
+use problem::source::Source;
+use problem::written::StepOptions;
+use project::configuration;
+use project::load::{LoadedModule, load_from};
 use project::texts::{SourceProvider, Text};
+use resources::Resources;
+use resources::event::Tell;
+use resources::solvers::SolverPool;
+use resources::usage::timed;
 use solver::discharge::Round;
 use solver::worker::WorkerCommand;
+use sorted_prover::solving::Solving;
 use verdict::times::StageTimes;
 
-use crate::attempt::Solving;
-use crate::cache::Cache;
 use crate::conjuncts::{self, Judgment};
-use crate::driver::{self, Front, Run, Until};
-use crate::event::Tell;
-use crate::load::{LoadedModule, load_from};
+use crate::identity::STAGES;
 use crate::options::Options;
-use crate::resources::timed;
-use crate::select::Selection;
-use crate::solvers::SolverPool;
-use crate::written::StepOptions;
-use crate::{configuration, model};
 
 /// The options, solver processes and cache that several proofs share.
 #[derive(Debug)]
@@ -46,22 +44,14 @@ impl Session {
         Self { options, solvers: SolverPool::new(worker), cache: answers }
     }
 
-    /// Runs the front end on a module up to `until`, without a solver. Problems in the module become
-    /// diagnostics; an error means that a source exists but cannot be read. The properties of its TLC
-    /// configuration count as theorems.
-    pub fn analyse(&self, root: Text, others: &dyn SourceProvider, until: Until) -> Result<Front> {
+    /// Poses the problem of a module, without a solver. Its errors become diagnostics; an error here means that a source
+    /// exists but cannot be read. The properties of its TLC configuration count as theorems.
+    pub fn analyse(&self, root: Text, others: &dyn SourceProvider) -> Result<Problem> {
         let mut times = StageTimes::default();
         let name = root.name.clone();
         let mut loaded = timed(&mut times.parse, || load_with_configuration(root, others))?;
-        crate::load::link_proofs(&mut loaded, others);
-        model::prepare(&mut loaded, &[]);
-        Ok(driver::front(Path::new(&name), loaded, times, until))
-    }
-
-    /// Proves the selected part of a module, until everything has been attempted or `stop` is set. An error
-    /// means that a query could not be written to a file.
-    pub fn prove(&self, front: Front, selection: &Selection, stop: &Stop, on_event: Tell<'_>) -> Result<Run> {
-        driver::prove(front, selection, &self.solving(stop, on_event))
+        project::load::link_proofs(&mut loaded, others);
+        Ok(problem::pose(Path::new(&name), Source { times, ..Source::configured(loaded, &[]) }))
     }
 
     /// Judges the saved conjuncts of a module with its properties, if it has any.
@@ -74,17 +64,21 @@ impl Session {
         let name = root.name.clone();
         let loaded = load_with_configuration(root, others)?;
         let judge = || conjuncts::judge(Path::new(&name), &loaded, &[], &self.solving(stop, &|_| {}));
-        conjuncts::has_saved_conjuncts(&loaded.root).then(judge).transpose()
+        problem::conjuncts::has_saved_conjuncts(&loaded.root).then(judge).transpose()
     }
 
     /// The solver context of this session, for callers that make their own queries.
     pub fn solving<'a>(&'a self, stop: &'a Stop, event_sink: Tell<'a>) -> Solving<'a> {
         Solving {
-            n_workers: self.options.n_workers(),
-            limits: self.options.limits(),
+            resources: Resources {
+                n_workers: self.options.n_workers(),
+                limits: self.options.limits(),
+                cache: self.cache.as_ref(),
+                build: STAGES,
+                on_event: event_sink,
+                ..Resources::new(&self.solvers, stop)
+            },
             rlimit: self.options.rlimit,
-            backends: &self.solvers,
-            stop,
             search: self.options.search_time(),
             is_breadth_first: false,
             may_redecompose: true,
@@ -97,13 +91,10 @@ impl Session {
             learning: self.options.search_time(),
             allows_dead_actions: self.options.allows_dead_actions,
             dump_smt: self.options.dump_smt.as_deref(),
-            cache: self.cache.as_ref(),
             calls: None,
             last_round: Round::Full,
             stops_at_failure: false,
-            on_event: event_sink,
             on_counterexample: &|_| {},
-            on_proof: &|_| {},
             on_answer: &|_, _| {},
         }
     }

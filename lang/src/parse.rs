@@ -20,7 +20,7 @@ use crate::ast::{
 };
 use crate::diag::{Checked, Diagnostic};
 use crate::notation::tla_equivalent;
-use crate::source::{FileId, LINE_ENDS, Span};
+use crate::source::{FileId, LINE_ENDS, SourceMap, Span};
 
 mod build;
 mod errors;
@@ -257,6 +257,18 @@ fn checked<T>(value: T, errors: Vec<ParseError>) -> Checked<T> {
     let mut diagnostics: Vec<Diagnostic> = errors.into_iter().map(Diagnostic::from).collect();
     diagnostics.sort_by_key(Diagnostic::sort_key);
     Checked { value, diagnostics }
+}
+
+/// Parses declarations that stand in no file, such as a formula of the command line, as a module of their own. They
+/// begin on the second line of a new source.
+pub fn parse_declarations(
+    sources: &mut SourceMap,
+    source: &str,
+    module: &str,
+    text: &str,
+) -> Checked<ast::Module> {
+    let text = format!("---- MODULE {module} ----\n{text}\n====\n");
+    parse(sources.add(source, text.as_str()), &text)
 }
 
 /// Reads `---- MODULE Name ----` and finds the module's end; returns where its declarations begin.

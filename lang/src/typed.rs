@@ -11,6 +11,7 @@
 //! - `\A x, y \in S` has one [`Binder`] for each name;
 //! - a value enters and leaves the union sort explicitly: see [`crate::sort::RecordSort::is_union`].
 
+pub mod alpha;
 pub mod build;
 mod model_values;
 pub mod reads;

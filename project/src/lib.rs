@@ -2,11 +2,14 @@
 //!
 //! Nothing here depends on a prover.
 
+pub mod configuration;
 pub mod files;
 pub mod grants;
+pub mod load;
 pub mod model_check;
 pub mod module_environment;
 pub mod module_files;
+pub mod omissions;
 pub mod state_folder;
 pub mod stdlib;
 mod string_order;

@@ -222,8 +222,12 @@ fn parse_definition(
     name: String,
     expression: &str,
 ) -> Result<ast::Unit, Box<Diagnostic>> {
-    let text = format!("---- MODULE Expression ----\nValue ==\n{expression}\n====\n");
-    let mut parsed = lang::parse::parse(sources.add("expression", text.as_str()), &text);
+    let mut parsed = lang::parse::parse_declarations(
+        sources,
+        "expression",
+        "Expression",
+        &format!("Value ==\n{expression}"),
+    );
     if parsed.has_errors() {
         return Err(Box::new(parsed.diagnostics.swap_remove(0)));
     }

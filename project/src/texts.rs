@@ -6,6 +6,7 @@ use std::iter::successors;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
+use lang::source::SourceMap;
 use platform::files::is_same_file;
 
 use crate::files::{self, InputKind};
@@ -133,4 +134,14 @@ impl SourceProvider for BTreeMap<String, String> {
     fn read(&self, module: &str) -> Result<Option<Text>> {
         Ok(self.get(module).map(|text| Text::new(&format!("{module}.tla"), text)))
     }
+}
+
+/// Hashes the contents of all source files, without their names.
+pub fn hash_sources(sources: &SourceMap) -> String {
+    let mut hasher = blake3::Hasher::new();
+    for file in &sources.files {
+        hasher.update(&(file.text.len() as u64).to_le_bytes());
+        hasher.update(file.text.as_bytes());
+    }
+    hasher.finalize().to_hex().to_string()
 }

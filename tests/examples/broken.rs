@@ -5,8 +5,8 @@
 use std::path::Path;
 use std::time::Duration;
 
-use engine::driver::{Proof, Run, search_status};
-use engine::statuses::ObligationVerdict;
+use audit::run::{Proof, Run, search_status};
+use audit::statuses::ObligationVerdict;
 use harness::examples::Example;
 use tests::{Setup, files, prove, read, read_file, render_run, root};
 use vcgen::decompose::Decomposition;
@@ -76,15 +76,15 @@ fn check(path: &Path) {
 fn run(path: &Path, only: &[&str], rlimit: Option<u32>) -> Run {
     // Imported modules are in the spec's folder or in `specs`.
     let folder = path.parent().expect("a folder").to_owned();
-    let front = read(&path.display().to_string(), &read_file(path), &[folder, root().join("specs")]);
+    let problem = read(&path.display().to_string(), &read_file(path), &[folder, root().join("specs")]);
     // A generous limit, so that the search ends only by finding a counterexample or exhausting all sizes.
     let search = rlimit.map(|_| Duration::from_secs(120));
-    prove(front, &Setup { only, rlimit, search, ..Setup::default() })
+    prove(problem, &Setup { only, rlimit, search, ..Setup::default() })
 }
 
 fn parts(run: &Run) -> (&Proof, &Decomposition) {
     let proof = run.proof.as_ref().expect("a proof attempt");
-    (proof, run.front.decomposition.as_ref().expect("a decomposition"))
+    (proof, run.decomposition.as_ref().expect("a decomposition"))
 }
 
 /// Whether the named obligation (or a part of it) or theorem is not proved, or the named vacuity check finds

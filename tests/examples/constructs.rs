@@ -74,7 +74,7 @@ fn support_status(construct: &Construct) -> String {
     if theorems.into_iter().any(|verdict| verdict.status == TheoremStatus::Proved) {
         return "supported".to_owned();
     }
-    let has_facts = run.front.typed.is_some_and(|typed| !typed.facts.is_empty());
+    let has_facts = run.problem.typed.is_some_and(|typed| !typed.facts.is_empty());
     if has_facts { "sort-checked".to_owned() } else { "parsed".to_owned() }
 }
 

@@ -22,8 +22,8 @@ pub(crate) fn all() -> Vec<Example> {
 }
 
 fn decompose(path: &Path) -> Decomposition {
-    let front = read(&path.display().to_string(), &read_file(path), &[root().join("specs")]);
-    front.decomposition.expect("a decomposition")
+    let decomposed = read(&path.display().to_string(), &read_file(path), &[root().join("specs")]);
+    decomposed.decomposition.expect("a decomposition")
 }
 
 fn check(path: &Path) {

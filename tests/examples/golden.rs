@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use engine::driver::{Run, search_status};
+use audit::run::{Run, search_status};
 use harness::examples::Example;
 use tests::{Setup, files, fresh_z3, prove, read, read_file, root};
 
@@ -14,9 +14,9 @@ pub(crate) fn all() -> Vec<Example> {
 
 fn check(name: &str, path: &Path) {
     let load = || read(&format!("{name}.pax"), &read_file(path), &[]);
-    let front = load();
-    assert!(!front.has_errors(), "{:?}", front.diagnostics);
-    let decomposition = front.decomposition.as_ref().expect("a decomposition");
+    let decomposed = load();
+    assert!(!decomposed.problem.has_errors(), "{:?}", decomposed.problem.diagnostics);
+    let decomposition = decomposed.decomposition.as_ref().expect("a decomposition");
     let shown = format!(
         "{}\n{}",
         vcgen::print::tree(&decomposition.tree),
@@ -39,7 +39,7 @@ fn check(name: &str, path: &Path) {
 
 /// Returns the result and cost of each obligation, without times.
 fn costs(run: &Run) -> Vec<String> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let attempts = proof.attempts.iter();

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use budget::stop::Stop;
-use engine::load::load;
 use harness::examples::{Coverage, Example, Survey};
 use lang::resolved::Module;
 use lang::resolved::proofs::LeafId;
+use project::load::load;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use steps::{Outcome, Request};
 use tests::expectations::{false_theorems, parse_expectations};
@@ -47,24 +47,27 @@ fn of_page(page: &str, check: fn(&str)) -> Vec<Example> {
 
 /// The rules confirm exactly the true theorems, and the search proves no false twin.
 fn check_rules(block: &str) {
-    let front = example(block);
+    let decomposed = example(block);
     let expected = parse_expectations(block);
     for name in &expected.not_proved {
         assert!(block.contains(&format!(" {name} ==")), "the false twin `{name}` is missing");
     }
-    assert_eq!(confirmed(&front, block), BTreeSet::from_iter(expected.proved));
+    assert_eq!(confirmed(&decomposed.problem, block), BTreeSet::from_iter(expected.proved));
 
     let false_twins = BTreeSet::from_iter(expected.not_proved);
-    assert_eq!(&proved(&front, &usual_pool()) & &false_twins, BTreeSet::new());
+    assert_eq!(&proved(&decomposed.problem, &usual_pool()) & &false_twins, BTreeSet::new());
 }
 
 fn check_search(block: &str) {
-    assert_eq!(proved(&example(block), &usual_pool()), BTreeSet::from_iter(parse_expectations(block).proved));
+    assert_eq!(
+        proved(&example(block).problem, &usual_pool()),
+        BTreeSet::from_iter(parse_expectations(block).proved)
+    );
 }
 
 fn check_conjuncts(block: &str) {
     let expected = BTreeSet::from_iter(parse_expectations(block).proved);
-    assert_eq!(proved_as_conjuncts(&example(block), &usual_pool()), expected);
+    assert_eq!(proved_as_conjuncts(&example(block).problem, &usual_pool()), expected);
 }
 
 fn check_steps(block: &str) {
@@ -112,8 +115,8 @@ fn check_typing(block: &str) {
         names.filter(|name| name.ends_with(char::is_alphabetic)).map(str::to_owned).collect();
 
     let silent = Pool::new([Box::new(Silent) as Box<dyn Backend + Send>], local_limits(), &Stop::default());
-    assert_eq!(proved(&example(block), &silent), expected);
-    assert_eq!(proved(&example(block), &usual_pool()), expected);
+    assert_eq!(proved(&example(block).problem, &silent), expected);
+    assert_eq!(proved(&example(block).problem, &usual_pool()), expected);
 }
 
 /// A run trusts the written proofs of the standard modules.
@@ -129,7 +132,7 @@ fn of_standard_modules() -> Vec<Example> {
 
 fn check_standard_module(path: &Path) -> Coverage {
     let mut loaded = load(path, &[]).expect("a standard module");
-    loaded.root.standard &= !engine::written::has_proofs(&loaded.root, &[]);
+    loaded.root.standard &= !problem::written::has_proofs(&loaded.root, &[]);
     let module = elaborate(&loaded);
     assert!(module.proofs.errors.is_empty(), "{:?}", module.proofs.errors);
 
@@ -159,8 +162,8 @@ fn of_soundness_suite(group: &str, stride: usize) -> Vec<Example> {
 
 /// Neither the rules nor the search confirm a false theorem. Returns how many true ones they confirm.
 fn check_soundness_example(block: &str) -> Coverage {
-    let front = example(block);
-    let found = &confirmed(&front, block) | &proved(&front, &usual_pool());
+    let decomposed = example(block);
+    let found = &confirmed(&decomposed.problem, block) | &proved(&decomposed.problem, &usual_pool());
     for name in false_theorems(block) {
         assert!(!found.contains(name), "the false theorem `{name}` is confirmed");
     }

@@ -3,16 +3,15 @@
 
 use std::path::Path;
 
+use audit::recheck::{RecheckOutcome, RecheckResults, RecheckedFormula, recheck_formulas, select_rechecks};
 use budget::stop::Stop;
-use engine::attempt::Solving;
-use engine::driver::{Front, Until, front};
-use engine::load::load_text;
-use engine::recheck::{RecheckOutcome, RecheckResults, RecheckedFormula, recheck_formulas, select_rechecks};
 use harness::examples::{Coverage, Example, Survey};
+use project::load::load_text;
+use sorted_prover::decomposed::{Decomposed, RECHECKS, decompose};
+use sorted_prover::solving::Solving;
 use tests::expectations::{FILE, annotated_names, load, parse_expectations};
 use tests::{Block, files, local_solving, read_file, root, soundness_blocks};
 use vcgen::obligation::{Closed, ClosingMethod, ObligationIdx, ProofTree};
-use verdict::times::StageTimes;
 
 /// Budget for modules that are only checked for disagreements.
 const SMALL: u32 = 50_000;
@@ -43,8 +42,8 @@ pub(crate) fn all() -> Vec<Example> {
 }
 
 fn check_spec(name: &str, path: &Path) {
-    let front = read(&path.display().to_string(), &read_file(path));
-    let rechecked = recheck(&front, None);
+    let problem = read(&path.display().to_string(), &read_file(path));
+    let rechecked = recheck(&problem, None);
     let (n_confirmed, n_closed) = rechecked.closed_counts();
     assert_eq!(disagreements(&rechecked), "");
     let is_small = ["ado", "atomic_calls", "consensus", "consensus_decides", "voting"].contains(&name);
@@ -68,8 +67,8 @@ fn check_spec(name: &str, path: &Path) {
 }
 
 fn check_block(block: &str) -> Coverage {
-    let front = front(Path::new(FILE), load(block), StageTimes::default(), Until::Rechecks);
-    let rechecked = recheck(&front, Some(SMALL));
+    let problem = decompose(problem::pose(Path::new(FILE), load(block)), RECHECKS);
+    let rechecked = recheck(&problem, Some(SMALL));
     let is_disagreement =
         |whole: &&RecheckedFormula| matches!(whole.outcome, RecheckOutcome::Disagreement(_));
     let found: Vec<&str> =
@@ -98,28 +97,28 @@ THEOREM Spec => []Inv
 ";
 
 fn a_wrongly_closed_case_is_detected() {
-    let front = read("M.pax", BROKEN);
-    assert_eq!(disagreements(&recheck(&front, None)), "");
+    let decomposed = read("M.pax", BROKEN);
+    assert_eq!(disagreements(&recheck(&decomposed, None)), "");
     for means in [ClosingMethod::Frame, ClosingMethod::Increment, ClosingMethod::Rewriting] {
         for id in ["step.Up.Inv.1", "step.Add.Inv.2.new"] {
-            let mut front = read("M.pax", BROKEN);
-            let tree = &mut front.decomposition.as_mut().expect("no errors").tree;
+            let mut decomposed = read("M.pax", BROKEN);
+            let tree = &mut decomposed.decomposition.as_mut().expect("no errors").tree;
             let false_one = find_obligation(tree, id);
             assert!(tree.obligations[false_one].closed.is_none(), "{id} is false");
             tree.obligations[false_one].closed = Some(Closed { means, used: Vec::new() });
-            assert_ne!(disagreements(&recheck(&front, None)), "", "{id}");
+            assert_ne!(disagreements(&recheck(&decomposed, None)), "", "{id}");
         }
     }
 }
 
 fn a_missing_case_is_detected() {
-    let mut front = read("M.pax", BROKEN);
-    let tree = &mut front.decomposition.as_mut().expect("no errors").tree;
+    let mut decomposed = read("M.pax", BROKEN);
+    let tree = &mut decomposed.decomposition.as_mut().expect("no errors").tree;
     let forgotten = find_obligation(tree, "step.Add.Inv.2.new");
     for recheck in &mut tree.rechecks {
         recheck.cases.retain(|(case, _)| *case != forgotten);
     }
-    assert_ne!(disagreements(&recheck(&front, None)), "");
+    assert_ne!(disagreements(&recheck(&decomposed, None)), "");
 }
 
 fn find_obligation(tree: &ProofTree, id: &str) -> ObligationIdx {
@@ -127,13 +126,13 @@ fn find_obligation(tree: &ProofTree, id: &str) -> ObligationIdx {
     all.find(|(_, obligation)| obligation.id.ends_with(id)).expect("the case").0
 }
 
-fn read(name: &str, text: &str) -> Front {
+fn read(name: &str, text: &str) -> Decomposed {
     let loaded = load_text(name, text.to_owned(), &[root().join("specs")]).expect("readable files");
-    front(name.as_ref(), loaded, StageTimes::default(), Until::Rechecks)
+    decompose(problem::pose(name.as_ref(), loaded), RECHECKS)
 }
 
-fn recheck(front: &Front, rlimit: Option<u32>) -> RecheckResults {
-    let decomposition = front.decomposition.as_ref().expect("no errors");
+fn recheck(decomposed: &Decomposed, rlimit: Option<u32>) -> RecheckResults {
+    let decomposition = decomposed.decomposition.as_ref().expect("no errors");
     let stop = Stop::default();
     let solving = Solving { rlimit, ..local_solving(&stop) };
     let wanted = select_rechecks(decomposition, &|_| true);

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use engine::driver::search_status;
+use audit::run::search_status;
 use harness::examples::Example;
 use tests::{Setup, files, prove, read, read_file, render_run, root};
 use verdict::exit::ExitStatus;

@@ -5,22 +5,21 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use engine::attempt::{Finding, attempt_from_result, verification_condition};
-use engine::driver::{Front, Until, front};
-use engine::load::load_text;
 use harness::examples::{Coverage, Example, Survey};
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Expr, ExprKind};
+use project::load::load_text;
 use solver::discharge::{Hooks, Job, discharge};
+use sorted_prover::attempt::{Finding, attempt_from_result, verification_condition};
+use sorted_prover::decomposed::{Decomposed, RECHECKS, TRAILS, decompose};
 use tests::expectations::{FILE, module};
 use tests::{Block, examples, files, read_file, root, soundness_blocks, z3};
-use vcgen::alpha::{Key, key};
-use vcgen::decompose::{Decomposition, rewrite_step_obligation};
+use vcgen::decompose::{Decomposition, Extras, rewrite_step_obligation};
 use vcgen::lower::is_complete_encoding;
 use vcgen::obligation::{Obligation, Recheck};
 use vcgen::trail::Move;
 use vcgen::{expr, print};
-use verdict::times::StageTimes;
 
 /// Budgets for the equations of the specs, and for equations that may remain undecided.
 const BUDGET: u32 = 200_000;
@@ -84,16 +83,16 @@ fn unchanged_obligations() -> Vec<Example> {
     all
 }
 
-fn read(name: &str, text: &str, until: Until) -> Front {
+fn read(name: &str, text: &str, extras: Extras) -> Decomposed {
     let folders = [root().join("specs"), root().join("tests/soundness/modules")];
     let loaded = load_text(name, text.to_owned(), &folders).expect("readable files");
-    front(Path::new(name), loaded, StageTimes::default(), until)
+    decompose(problem::pose(Path::new(name), loaded), extras)
 }
 
 /// Asserts that a module has the same obligations with trails as without, and counts the trails.
 fn compare_obligations(text: &str) -> Coverage {
-    let [plain, with_trails] = [Until::Rechecks, Until::Trails].map(|until| read(FILE, text, until));
-    assert_eq!(plain.diagnostics, with_trails.diagnostics);
+    let [plain, with_trails] = [RECHECKS, TRAILS].map(|extras| read(FILE, text, extras));
+    assert_eq!(plain.problem.diagnostics, with_trails.problem.diagnostics);
     let (Some(plain), Some(with_trails)) = (plain.decomposition, with_trails.decomposition) else {
         return Coverage::default();
     };
@@ -217,7 +216,7 @@ fn check_equations(
 }
 
 fn each_equation_holds(name: &str, text: &str) {
-    let with_trails = read(name, text, Until::Trails).decomposition.expect("a module without errors");
+    let with_trails = read(name, text, TRAILS).decomposition.expect("a module without errors");
     let found = equations(&with_trails, &|after| after.clone());
     let EquationResults { n_proved, n_undecided, wrong } = check_equations(&with_trails, &found, BUDGET);
     assert_eq!(wrong, Vec::<String>::new());
@@ -226,7 +225,7 @@ fn each_equation_holds(name: &str, text: &str) {
 
 /// Checks the first equation of each rule, since the others are mostly alike.
 fn no_sampled_equation_is_false(block: &str) -> Coverage {
-    let Some(with_trails) = read(FILE, &module(block), Until::Trails).decomposition else {
+    let Some(with_trails) = read(FILE, &module(block), TRAILS).decomposition else {
         return Coverage::default();
     };
     let mut found = equations(&with_trails, &|after| after.clone());
@@ -244,7 +243,7 @@ fn no_sampled_equation_is_false(block: &str) -> Coverage {
 fn a_false_equation_is_detected() {
     let path = root().join("specs/voting.pax");
     let with_trails =
-        read("voting", &read_file(&path), Until::Trails).decomposition.expect("a module without errors");
+        read("voting", &read_file(&path), TRAILS).decomposition.expect("a module without errors");
     let negated = |after: &Expr| if after.sort == Sort::Bool { expr::not(after) } else { after.clone() };
     let mut found = equations(&with_trails, &negated);
     found.retain(|(_, equation)| matches!(equation.goal.kind, ExprKind::Iff(..)));

@@ -26,8 +26,8 @@ pub(crate) fn all() -> Vec<Example> {
 
 fn evaluates_as_annotated(block: &str) {
     // No implicit sort assumptions are added here.
-    let front = read("Example.pax", &module(block), &[]);
-    let untyped = Untyped::new(&front.ast, &front.library);
+    let decomposed = read("Example.pax", &module(block), &[]);
+    let untyped = Untyped::new(&decomposed.problem.ast, &decomposed.problem.library);
     for (mark, is_false) in [("false: ", true), ("true: ", false)] {
         for theorem in annotated_names(block, mark) {
             let search = untyped.find_counterexample(theorem, 300, N_STATES, 1);

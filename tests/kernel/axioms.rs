@@ -24,7 +24,7 @@ fn values(parameter: &str) -> &'static str {
 /// The truth value of each axiom of a module like [`kernel::AXIOMS`], for all values of its parameters.
 fn evaluate(axioms: &str) -> Vec<(String, Option<Value>)> {
     let (mut checks, mut names) = (String::new(), Vec::new());
-    for unit in example(axioms).ast.units {
+    for unit in example(axioms).problem.ast.units {
         let (UnitKind::Operator(definition), false) = (unit.kind, unit.local) else { continue };
         let name = definition.name.text;
         let params: Vec<&str> = definition.params.iter().map(|it| it.name.text.as_str()).collect();
@@ -34,10 +34,15 @@ fn evaluate(axioms: &str) -> Vec<(String, Option<Value>)> {
         let _ = writeln!(checks, "Check{name} == {bounds}{name}{args}.fact");
         names.push(name);
     }
-    let mut front = example(&axioms.replacen("\n====", &format!("\n{checks}===="), 1));
+    let mut decomposed = example(&axioms.replacen("\n====", &format!("\n{checks}===="), 1));
     let config = Config::default();
-    let Prepared { mut module, settings } =
-        prepare(&mut front.sources, &front.ast, &front.library, &config).expect("no errors");
+    let Prepared { mut module, settings } = prepare(
+        &mut decomposed.problem.sources,
+        &decomposed.problem.ast,
+        &decomposed.problem.library,
+        &config,
+    )
+    .expect("no errors");
     let task = Task::configured(&mut module, &config, &settings).expect("no errors");
     let formulas = module.names.clone();
     let model = Model::new(module, task, &settings);

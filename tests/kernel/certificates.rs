@@ -3,25 +3,25 @@
 
 use budget::stop::Stop;
 use confirm::search::search;
-use engine::confirm::outline::outlines;
-use engine::driver::Front;
+use engine::confirm::outlines::outlines;
 use kernel::certificate::{Attempt, Certificate, FORMAT, ModuleProof, Rule, Step};
 use kernel::check::{Report, check};
+use problem::Problem;
+use sorted_prover::decomposed::Decomposed;
 use tests::confirmation::TestSolver;
 use tests::kernel::{example, usual_pool};
 use tests::{Setup, local_solving, prove, read, read_file, root};
 use untyped::triggers::Selective;
 
 /// Proves a module, and returns it with its certificate.
-fn certify(front: Front) -> (Front, Certificate) {
-    let run = prove(front, &Setup::default());
+fn certify(problem: Decomposed) -> (Problem, Certificate) {
+    let run = prove(problem, &Setup::default());
     let stop = Stop::default();
     let outlines = outlines(&run, &local_solving(&stop)).expect("outlines");
-    let (certificate, report) =
-        search(&engine::kernel_source::source(&run.front), &outlines, &TestSolver).expect("a certificate");
+    let (certificate, report) = search(&run.kernel_source(), &outlines, &TestSolver).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
     let saved = serde_json::to_string(&certificate).expect("JSON");
-    (run.front, serde_json::from_str(&saved).expect("a certificate"))
+    (run.problem, serde_json::from_str(&saved).expect("a certificate"))
 }
 
 fn unconfirmed(report: &Report) -> Vec<&str> {
@@ -30,16 +30,16 @@ fn unconfirmed(report: &Report) -> Vec<&str> {
 }
 
 /// The theorems that a certificate does not confirm, or why it is rejected.
-fn replay(front: &Front, certificate: &Certificate) -> Result<Vec<String>, String> {
-    let report = check(&engine::kernel_source::source(front), certificate, &TestSolver, &Selective)
+fn replay(problem: &Problem, certificate: &Certificate) -> Result<Vec<String>, String> {
+    let report = check(&problem::kernel_source::source(problem, None), certificate, &TestSolver, &Selective)
         .map_err(|error| error.message)?;
     Ok(unconfirmed(&report).into_iter().map(str::to_owned).collect())
 }
 
 fn confirm_spec(name: &str) {
     let path = root().join(format!("specs/{name}.pax"));
-    let (front, certificate) = certify(read(name, &read_file(&path), &[root().join("specs")]));
-    assert_eq!(replay(&front, &certificate), Ok(Vec::new()));
+    let (problem, certificate) = certify(read(name, &read_file(&path), &[root().join("specs")]));
+    assert_eq!(replay(&problem, &certificate), Ok(Vec::new()));
 }
 
 #[test]
@@ -81,12 +81,12 @@ THEOREM Safe == Spec => [](y =< N)
 
 #[test]
 fn a_tampered_certificate_is_not_confirmed() {
-    let (front, certificate) = certify(example(COUNTERS));
+    let (problem, certificate) = certify(example(COUNTERS));
     let open = Ok(vec!["Safe".to_owned()]);
     let tampered = |change: &dyn Fn(&mut Certificate)| {
         let mut certificate = certificate.clone();
         change(&mut certificate);
-        replay(&front, &certificate)
+        replay(&problem, &certificate)
     };
     let formulas = |change: &dyn Fn(&mut Vec<String>)| {
         tampered(&|it| {
@@ -106,12 +106,12 @@ fn a_tampered_certificate_is_not_confirmed() {
         open
     );
     assert_eq!(
-        replay(&example(&COUNTERS.replace("[](y =< N)", "[](y < N)")), &certificate),
+        replay(&example(&COUNTERS.replace("[](y =< N)", "[](y < N)")).problem, &certificate),
         open,
         "another theorem"
     );
     assert_eq!(
-        replay(&example(&COUNTERS.replace("y # x /\\ ", "")), &certificate),
+        replay(&example(&COUNTERS.replace("y # x /\\ ", "")).problem, &certificate),
         open,
         "another specification"
     );
@@ -126,7 +126,7 @@ fn a_tampered_certificate_is_not_confirmed() {
 
     let mut assumed = certificate.clone();
     assumed.modules[0].assumptions.push("N > 1".to_owned());
-    let report = check(&engine::kernel_source::source(&front), &assumed, &TestSolver, &Selective)
+    let report = check(&problem::kernel_source::source(&problem, None), &assumed, &TestSolver, &Selective)
         .expect("a consistent assumption");
     assert_eq!(report.assumptions, ["ASSUME N > 1"]);
 }
@@ -134,13 +134,13 @@ fn a_tampered_certificate_is_not_confirmed() {
 #[test]
 fn an_infinite_set_may_not_be_assumed_finite() {
     let assuming_finite = |assumption: &str| {
-        let front = example(&format!(
+        let decomposed = example(&format!(
             "---- MODULE Example ----\nEXTENDS Integers, FiniteSets\nCONSTANT S\nASSUME {assumption}\n\
              THEOREM Finite == IsFiniteSet(S)\n===="
         ));
         let assumptions = vec!["IsFiniteSet(S)".to_owned()];
         let proof = ModuleProof { module: "Example".to_owned(), assumptions, steps: Vec::new() };
-        replay(&front, &Certificate { paxprove_certificate: FORMAT, modules: vec![proof] })
+        replay(&decomposed.problem, &Certificate { paxprove_certificate: FORMAT, modules: vec![proof] })
     };
     for consistent in [r"S \subseteq STRING", r"S \subseteq Nat"] {
         assert!(assuming_finite(consistent).is_ok(), "{consistent}");
@@ -152,7 +152,7 @@ fn an_infinite_set_may_not_be_assumed_finite() {
 
 #[test]
 fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
-    let front = example("---- MODULE Example ----\nEXTENDS Sum\nTHEOREM Own == TRUE\n====");
+    let decomposed = example("---- MODULE Example ----\nEXTENDS Sum\nTHEOREM Own == TRUE\n====");
     let step = |subject: &str, rule| Step {
         subject: subject.to_owned(),
         rule,
@@ -164,7 +164,7 @@ fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
     let steps = vec![step("Small", Rule::Induction), step("Own", Rule::Deduction)];
     let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps };
     let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
-    assert_eq!(replay(&front, &certificate), Ok(vec!["Small".to_owned()]));
+    assert_eq!(replay(&decomposed.problem, &certificate), Ok(vec!["Small".to_owned()]));
 }
 
 const SUM: &str = r"RECURSIVE Sum(_, _)
@@ -180,10 +180,10 @@ fn assert_twins_are_not_confirmed(definitions: &str, cases: &[[&str; 3]]) {
         ))
     };
     for &[claim, old, new] in cases {
-        let (front, certificate) = certify(with_claim(claim));
-        assert_eq!(replay(&front, &certificate), Ok(Vec::new()), "{claim}");
+        let (problem, certificate) = certify(with_claim(claim));
+        assert_eq!(replay(&problem, &certificate), Ok(Vec::new()), "{claim}");
         let twin = claim.replace(old, new);
-        assert_eq!(replay(&with_claim(&twin), &certificate), Ok(vec!["Claim".to_owned()]), "{twin}");
+        assert_eq!(replay(&with_claim(&twin).problem, &certificate), Ok(vec!["Claim".to_owned()]), "{twin}");
     }
 }
 
@@ -317,7 +317,7 @@ fn laws_of_sums() {
 
 #[test]
 fn a_type_premise_only_gives_shapes() {
-    let front = example("VARIABLES x, r\nTHEOREM Same == x \\in Int => x + 0 = x\n");
+    let decomposed = example("VARIABLES x, r\nTHEOREM Same == x \\in Int => x + 0 = x\n");
     let outcome = |premise: &str| {
         let using = vec!["premise".to_owned()];
         let attempt = Attempt { using, depth: [8, 30], rlimit: 60_000, ..Attempt::default() };
@@ -331,8 +331,13 @@ fn a_type_premise_only_gives_shapes() {
         };
         let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps: vec![step] };
         let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
-        let report = check(&engine::kernel_source::source(&front), &certificate, &TestSolver, &Selective)
-            .expect(premise);
+        let report = check(
+            &problem::kernel_source::source(&decomposed.problem, None),
+            &certificate,
+            &TestSolver,
+            &Selective,
+        )
+        .expect(premise);
         report.theorems[0].outcome.clone()
     };
 
@@ -366,7 +371,7 @@ fn a_type_premise_only_gives_shapes() {
 /// Simplification widens `R` to all records with its fields, which are too many to be a set.
 #[test]
 fn a_widened_type_is_not_a_set() {
-    let front = example(
+    let decomposed = example(
         r"CONSTANT F(_)
 VARIABLE v
 R == [a : Nat, b : Nat, c : Nat, d : Nat, e : Nat, f : Nat, g : Nat, h : Nat, i : Nat]
@@ -381,24 +386,27 @@ LEMMA Wrong == Type /\ Escapes => v = {}
             {"subject": "Wrong", "rule": "deduction", "hints": {"state.Wrong": {"using": ["Type", "Escapes"],
             "simplify": true, "sets": true, "triggers": "members", "depth": [24, 24], "rlimit": 300000}}}]}]}"#,
     );
-    assert_eq!(replay(&front, &certificate.expect("a certificate")), Ok(vec!["Wrong".to_owned()]));
+    assert_eq!(
+        replay(&decomposed.problem, &certificate.expect("a certificate")),
+        Ok(vec!["Wrong".to_owned()])
+    );
 }
 
 #[test]
 fn the_goals_that_an_exhausted_solver_has_left_are_open() {
-    let (front, certificate) = certify(example(COUNTERS));
+    let (problem, certificate) = certify(example(COUNTERS));
     let exhausted = usual_pool().with_budget(0);
-    let report = check(&engine::kernel_source::source(&front), &certificate, &exhausted, &Selective)
+    let report = check(&problem::kernel_source::source(&problem, None), &certificate, &exhausted, &Selective)
         .expect("a report");
     assert_eq!(unconfirmed(&report).len(), report.theorems.len());
 }
 
 #[test]
 fn a_definition_that_a_certificate_adds_proves_nothing_by_itself() {
-    let front = example("LEMMA Wrong == 1 = 2\n====\n");
+    let decomposed = example("LEMMA Wrong == 1 = 2\n====\n");
     let with = |steps: Vec<Step>| {
         let modules = vec![ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps }];
-        replay(&front, &Certificate { paxprove_certificate: FORMAT, modules })
+        replay(&decomposed.problem, &Certificate { paxprove_certificate: FORMAT, modules })
     };
     let sum = |text: &str| Step::new("F", Rule::Sum, vec![text.to_owned()]);
     let using = ["F", "sum F", "order F"].map(str::to_owned).into();
@@ -441,6 +449,9 @@ LEMMA Law == {lemma}
     ];
     for (lemma, [right, wrong]) in laws {
         let (_, certificate) = certify(module(lemma));
-        assert_eq!(replay(&module(&lemma.replace(right, wrong)), &certificate), Ok(vec!["Law".to_owned()]));
+        assert_eq!(
+            replay(&module(&lemma.replace(right, wrong)).problem, &certificate),
+            Ok(vec!["Law".to_owned()])
+        );
     }
 }

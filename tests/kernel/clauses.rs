@@ -50,7 +50,7 @@ impl Samples for Walk {
 
 /// The inferred conjuncts of the proof of an invariant, if there is one, for a system with a further action.
 fn inferred(invariant: &str, further: &str) -> Option<String> {
-    let front = example(&format!(
+    let decomposed = example(&format!(
         r#"---- MODULE Example ----
 EXTENDS Integers, FiniteSets
 CONSTANTS Proc, Start
@@ -65,7 +65,8 @@ THEOREM Goal == Init /\ [][\E p \in Proc : Begin(p) \/ Continue(p)]_<<pc, used, 
 "#
     ));
 
-    let proof = proofs(&front, &usual_pool(), &[&Walk::from(10), &Walk::from(3)]).remove("Goal")?;
+    let proof =
+        proofs(&decomposed.problem, &usual_pool(), &[&Walk::from(10), &Walk::from(3)]).remove("Goal")?;
     Some(proof.lemmas.iter().filter_map(|it| it.inferred().cloned()).collect::<Vec<_>>().join("\n"))
 }
 

@@ -12,7 +12,7 @@ use untyped::triggers::Selective;
 
 #[test]
 fn a_type_is_proposed_with_natural_numbers_and_as_the_rules_give_it() {
-    let front = example(
+    let decomposed = example(
         r"CONSTANTS Node, Link, Most VARIABLES turn, free, used
 Init == turn = 0 /\ free = Most /\ used = {}
 Next == \E a, b \in Node : {a, b} \in Link /\ used' = used \cup {{a, b}} /\ turn' = 1 - turn /\ free' = free - 1
@@ -20,7 +20,8 @@ THEOREM Goal == Init /\ [][Next]_<<turn, free, used>> => [](turn < 2)
 ",
     );
 
-    let types = untyped::well_defined_types(&engine::kernel_source::source(&front), "Goal");
+    let types =
+        untyped::well_defined_types(&problem::kernel_source::source(&decomposed.problem, None), "Goal");
     assert_eq!(types["turn"].memberships, [r"turn \in {0, 1}"]);
     assert_eq!(types["free"].memberships, [r"free \in Nat", r"free \in Int \cup {Most}"]);
     assert_eq!(types["used"].memberships, [r"used \subseteq Link"]);
@@ -28,9 +29,9 @@ THEOREM Goal == Init /\ [][Next]_<<turn, free, used>> => [](turn < 2)
 
 #[test]
 fn conjuncts_of_a_certificate_cannot_imply_each_other() {
-    let front = example("VARIABLE x\nTHEOREM Goal == x = 0 /\\ [][x' = x + 1]_x => [](x \\in Int)\n");
+    let decomposed = example("VARIABLE x\nTHEOREM Goal == x = 0 /\\ [][x' = x + 1]_x => [](x \\in Int)\n");
     let (source, formulas) = (
-        engine::kernel_source::source(&front),
+        problem::kernel_source::source(&decomposed.problem, None),
         ["x = 0", "0 = x", r"x \in Nat", r"x \in Int"].map(str::to_owned),
     );
     let is_accepted = |conjuncts: [(usize, bool); 2]| {
@@ -60,9 +61,9 @@ fn conjuncts_of_a_certificate_cannot_imply_each_other() {
 
 #[test]
 fn a_signature_cannot_assume_itself() {
-    let front =
+    let decomposed =
         example("RECURSIVE Half(_)\nHalf(n) == IF n < 2 THEN 0 ELSE Half(n - 2) + 1\nTHEOREM Goal == TRUE\n");
-    let source = engine::kernel_source::source(&front);
+    let source = problem::kernel_source::source(&decomposed.problem, None);
     let is_accepted = |formulas: [&str; 3]| {
         let formulas = formulas.map(|it| format!("LAMBDA k : {it}"));
         let step = Step::new("Half#1", Rule::Signature, formulas.to_vec());
@@ -103,7 +104,7 @@ impl Samples for NoStates {
 
 #[test]
 fn preconditions_prove_a_true_theorem_and_not_its_false_twin() {
-    let front = example(
+    let decomposed = example(
         r#"VARIABLES pc, a, b, sum
 Split == pc = "split" /\ pc' = "add" /\ sum' = sum /\ \E n \in Int : a' = n /\ b' = 7 - n
 Add(next) == pc = "add" /\ pc' = next /\ sum' = a + b /\ a' = 0 /\ b' = b
@@ -112,16 +113,16 @@ THEOREM Once == Spec("split") => [](sum = 7)
 THEOREM Twice == Spec("add") => [](sum = 7)
 "#,
     );
-    assert_eq!(proved(&front, &usual_pool()), BTreeSet::new());
+    assert_eq!(proved(&decomposed.problem, &usual_pool()), BTreeSet::new());
     assert_eq!(
-        proofs(&front, &usual_pool(), &[&NoStates]).into_keys().collect::<BTreeSet<_>>(),
+        proofs(&decomposed.problem, &usual_pool(), &[&NoStates]).into_keys().collect::<BTreeSet<_>>(),
         ["Once".to_owned()].into()
     );
 }
 
 #[test]
 fn a_precondition_about_the_head_of_a_queue_is_stated_for_all_items() {
-    let front = example(
+    let decomposed = example(
         r"INSTANCE Sequences
 VARIABLES queue, sum
 Send(more) == sum' = sum /\ \E n \in Int : queue' = Append(queue, [a |-> n, b |-> 7 - n + more])
@@ -131,5 +132,8 @@ THEOREM All == Spec(0) => [](sum = 7)
 THEOREM First == Spec(Len(queue)) => [](sum = 7)
 ",
     );
-    assert_eq!(proofs(&front, &usual_pool(), &[&NoStates]).into_keys().collect::<Vec<_>>(), ["All"]);
+    assert_eq!(
+        proofs(&decomposed.problem, &usual_pool(), &[&NoStates]).into_keys().collect::<Vec<_>>(),
+        ["All"]
+    );
 }

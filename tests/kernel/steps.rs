@@ -3,16 +3,14 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use engine::driver::{self, Until};
-use engine::load::load_text;
 use indexmap::IndexSet;
 use kernel::proofs::{Proofs, TableauGuide};
 use kernel::term::Term;
+use project::load::load_text;
 use steps::ConnectedFirst;
 use tests::kernel::{elaborate, usual_pool, written_example};
 use tests::random_specs::Random;
 use untyped::triggers::Selective;
-use verdict::times::StageTimes;
 
 #[test]
 fn all_libraries_can_be_extended_together() {
@@ -21,8 +19,8 @@ fn all_libraries_can_be_extended_together() {
     let loaded = load_text("Example.tla", text.to_owned(), &[]).expect("a module");
     assert!(elaborate(&loaded).proofs.claims.len() > 300);
 
-    let front = driver::front("Example.tla".as_ref(), loaded, StageTimes::default(), Until::Typed);
-    assert!(front.diagnostics.is_empty(), "{:?}", front.diagnostics);
+    let problem = problem::pose("Example.tla".as_ref(), loaded);
+    assert!(problem.diagnostics.is_empty(), "{:?}", problem.diagnostics);
 }
 
 /// A behavior of two Boolean variables, whose last state is followed by the one at `start`.

@@ -28,11 +28,11 @@ fn random_updates_that_are_proved_are_true() {
             values.join(", ")
         ));
 
-        let is_false = Untyped::new(&special.ast, &special.library)
+        let is_false = Untyped::new(&special.problem.ast, &special.problem.library)
             .find_counterexample("Goal", 4, 1, seed)
             .refutation
             .is_some();
-        let is_proved = proved(&module(general.clone()), &usual_pool()).contains("Goal");
+        let is_proved = proved(&module(general.clone()).problem, &usual_pool()).contains("Goal");
         assert!(!(is_proved && is_false), "seed {seed}: {general}");
         (n_proved, n_false) = (n_proved + u64::from(is_proved), n_false + u64::from(is_false));
     }

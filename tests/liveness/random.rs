@@ -105,12 +105,17 @@ fn system(choices: &[usize], suffix: &str) -> String {
 
 /// Whether the model checker finds a lasso.
 fn has_lasso(text: &str, suffix: &str) -> bool {
-    let front = read("Random.tla", text, &[]);
-    let mut sources = front.sources.clone();
+    let decomposed = read("Random.tla", text, &[]);
+    let mut sources = decomposed.problem.sources.clone();
     let config = format!("SPECIFICATION Spec{suffix} PROPERTY Live{suffix} CHECK_DEADLOCK FALSE");
     let config = lang::config::parse(sources.add("Random.cfg", config.as_str()), &config).value;
-    let model =
-        project::model_check::compile(&mut sources, &front.ast, &front.library, &config).expect("a model");
+    let model = project::model_check::compile(
+        &mut sources,
+        &decomposed.problem.ast,
+        &decomposed.problem.library,
+        &config,
+    )
+    .expect("a model");
     match checker::check(&model, &Options::default()).outcome {
         Outcome::Complete => false,
         Outcome::Violation(_) => true,
@@ -155,7 +160,7 @@ fn check(seed: u64, tally: &mut Tally) {
     tally.proved += u64::from(is_proved);
     tally.confirmed +=
         u64::from(is_proved && run.proof.iter().flat_map(|it| &it.kernel).any(|it| it.confirms("A")));
-    let Some(decomposition) = run.front.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
+    let Some(decomposition) = run.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
     assert_ne!(status(&run, "B"), TheoremStatus::Proved, "seed {seed}: `B` has a lasso:\n{text}");
     let of_original =
         decomposition.tree.liveness.iter().filter(|goal| goal.id.0 == decomposition.tree.theorems[0].fact);

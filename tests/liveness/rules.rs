@@ -74,16 +74,16 @@ fn argument(rules: Vec<Rule>) -> Argument {
 /// Whether an argument proves the theorem `T` of a module. A lemma `Uses` gives sorts to its other terms.
 fn proves(body: &str, build: &dyn Fn(&Terms<'_>) -> Argument) -> bool {
     let text = format!("---- MODULE Example ----\nEXTENDS Integers, FiniteSets, Sequences\n{body}\n====\n");
-    let front = read("Example.tla", &text, &[]);
-    let Some(first) = &front.decomposition else {
-        panic!("{}", tests::render_diagnostics(&front, &front.diagnostics))
+    let decomposed = read("Example.tla", &text, &[]);
+    let Some(first) = &decomposed.decomposition else {
+        panic!("{}", tests::render_diagnostics(&decomposed.problem, &decomposed.problem.diagnostics))
     };
     let argument = build(&Terms(&first.program));
     let [goal] = first.tree.liveness.as_slice() else { panic!("not one goal in\n{body}") };
     let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
     let proof = Proof { locals: first.program.all_locals(), fixed, argument };
     let approach = Approach { liveness: [(goal.id.1, Arc::new(proof))].into(), ..Approach::default() };
-    let run = prove_with(front, &approach);
+    let run = prove_with(decomposed, &approach);
     let is_proved = status(&run, "T") == TheoremStatus::Proved;
     assert_eq!(is_confirmed(&run, "T"), is_proved, "the kernel disagrees on\n{body}");
     is_proved

@@ -16,20 +16,22 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
+use audit::run::Run;
 use budget::clock::Stopwatch;
 use budget::stop::Stop;
+use cache::{Cache, Mode};
 use checker::{Confirmation, Limits, Options, Outcome, ViolationKind};
-use engine::attempt::Solving;
-use engine::cache::{Cache, Mode};
-use engine::driver::{self, Front, Run, Until};
-use engine::load::{LoadedModule, load_configured};
-use engine::model::assumptions::Strength;
-use engine::model::{self, ConfiguredModel};
-use engine::select::Selection;
+use engine::driver;
+use instances::ConfiguredModel;
 use lang::config::Config;
+use problem::assumptions::Strength;
+use problem::select::Selection;
+use problem::source::Source;
+use problem::{Problem, pose};
+use project::load::{LoadedModule, load_configured};
 use project::model_check;
+use sorted_prover::solving::Solving;
 use verdict::theorem::TheoremStatus;
-use verdict::times::StageTimes;
 
 use self::kernel_search::KernelSearch;
 use self::mutants::Mutant;
@@ -77,7 +79,7 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let (stop, cache) = (Stop::default(), Cache::new(Mode::Rw, folder.path()));
     let inferring =
         Solving { learning: Some(Duration::ZERO), search: Some(SEARCH_TIME), ..solving(&stop, &cache) };
-    let original = prove(front(file, prepared(written.clone())), &inferring);
+    let original = prove(pose(file, prepared(written.clone())), &inferring);
     let mut targets = proved(&original);
     let names = |config: &Config| [config.invariants.clone(), config.properties.clone()].concat();
     let configured = written.configuration.as_ref().map_or_default(|it| names(&it.config));
@@ -87,9 +89,9 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     }
 
     let base = with_inferred(file, with_only(written, &targets), &original);
-    let strength = original.front.model.as_ref().map_or(Strength::Basic, |model| model.strength);
+    let strength = original.problem.strength;
     let related = base.configuration.iter().flat_map(|it| names(&it.config)).map(|it| it.text).collect();
-    let kernel = KernelSearch::new(&original, &front(file, prepared(base.clone())), related);
+    let kernel = KernelSearch::new(&original, &pose(file, prepared(base.clone())), related);
     let prover = Prover { file, strength, cache: &cache, kernel };
 
     let mut mutants = mutants::of_model(&base, &original);
@@ -114,13 +116,13 @@ impl Prover<'_> {
     fn prove(&self, mutant: &LoadedModule) -> Option<(Run, bool)> {
         let mut loaded = prepared(mutant.clone());
         loaded.model = loaded.model.as_ref().map(ConfiguredModel::for_mutant);
-        loaded.model.iter_mut().for_each(|model| model.strength = self.strength);
-        let front = Some(front(self.file, loaded)).filter(|it| it.typed.is_some())?;
+        loaded.strength = self.strength;
+        let problem = Some(pose(self.file, loaded)).filter(|it| it.typed.is_some())?;
 
         let stopwatch = Stopwatch::start();
         Some(Stop::default().with_limit(
             || stopwatch.elapsed() > PROOF_TIME,
-            |stop| (prove(front, &solving(stop, self.cache)), stop.is_set()),
+            |stop| (prove(problem, &solving(stop, self.cache)), stop.is_set()),
         ))
     }
 }
@@ -150,7 +152,7 @@ fn try_mutant(prover: &Prover<'_>, base: &LoadedModule, change: &Mutant, tally: 
     // Other constants may violate the original's assumptions.
     if !is_only_larger && matches!(change, Mutant::Module(_)) && !theorems.is_empty() {
         tally.n_untyped += 1;
-        let wrong = prover.kernel.proved(&first.front, &theorems);
+        let wrong = prover.kernel.proved(&first.problem, &theorems);
         tally
             .false_proofs
             .extend(wrong.iter().map(|name| format!("`{name}` by the kernel in {description}")));
@@ -207,7 +209,7 @@ fn with_only(mut model: LoadedModule, properties: &BTreeSet<String>) -> LoadedMo
 
 /// The model with the invariants that a run has inferred as its first one, if they are valid TLA+ in its module.
 fn with_inferred(file: &Path, model: LoadedModule, run: &Run) -> LoadedModule {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else { return model };
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else { return model };
     let groups = decomposition.tree.generated_invariants.iter();
     let formulas =
         groups.filter(|group| proof.attempts.contains_key(&group.whole)).flat_map(|it| &it.formulas);
@@ -224,35 +226,30 @@ fn with_inferred(file: &Path, model: LoadedModule, run: &Run) -> LoadedModule {
         configuration.config.invariants.insert(0, name);
     }
 
-    let is_valid = parsed.diagnostics.is_empty() && !front(file, prepared(extended.clone())).has_errors();
+    let is_valid = parsed.diagnostics.is_empty() && !pose(file, prepared(extended.clone())).has_errors();
     if is_valid { extended } else { model }
 }
 
 fn solving<'a>(stop: &'a Stop, cache: &'a Cache) -> Solving<'a> {
-    let mut solving = Solving { n_workers: 1, cache: Some(cache), ..local_solving(stop) };
-    solving.limits.timeout = CALL_TIME;
+    let mut solving = local_solving(stop);
+    solving.resources.n_workers = 1;
+    solving.resources.cache = Some(cache);
+    solving.resources.limits.timeout = CALL_TIME;
     solving
 }
 
-fn prepared(mut loaded: LoadedModule) -> LoadedModule {
-    model::prepare(&mut loaded, &[]);
-    loaded
+fn prepared(loaded: LoadedModule) -> Source {
+    Source::configured(loaded, &[])
 }
 
-/// The module with sorts. As on the command line, the search derives obligations on demand, since all of a large model may
-/// take many minutes.
-fn front(file: &Path, loaded: LoadedModule) -> Front {
-    driver::front(file, loaded, StageTimes::default(), Until::Typed)
-}
-
-fn prove(front: Front, solving: &Solving<'_>) -> Run {
-    driver::prove_without_witnesses(front, &Selection::default(), solving)
+fn prove(problem: Problem, solving: &Solving<'_>) -> Run {
+    driver::prove_without_witnesses(problem, &Selection::default(), solving)
         .expect("no query is written to a file")
 }
 
 /// The names of the proved theorems.
 fn proved(run: &Run) -> BTreeSet<String> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else {
         return BTreeSet::new();
     };
     let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);

@@ -9,8 +9,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use engine::driver::Run;
-use engine::statuses::ObligationVerdict;
+use audit::run::Run;
+use audit::statuses::ObligationVerdict;
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances};
@@ -112,7 +112,7 @@ struct ClaimCheck<'a> {
 pub fn cross_check(run: &Run, seed: u64, effort: SampleSizes) -> CrossCheckStats {
     let mut tally = CrossCheckStats::default();
     let (Some(decomposition), Some(typed), Some(proof)) =
-        (&run.front.decomposition, &run.front.typed, &run.proof)
+        (&run.decomposition, &run.problem.typed, &run.proof)
     else {
         return tally;
     };
@@ -222,7 +222,7 @@ pub fn never_false(module: &Module, operators: &[String], seed: u64, effort: Sam
 
 /// Groups the obligations by claim.
 fn claim_checks<'a>(run: &'a Run, tally: &mut CrossCheckStats) -> Vec<ClaimCheck<'a>> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else {
         return Vec::new();
     };
     let program = &decomposition.program;

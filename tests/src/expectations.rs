@@ -8,11 +8,11 @@
 
 use std::path::Path;
 
-use engine::cache::{Cache, Mode};
-use engine::driver::{self, Run, Until};
-use engine::load::{LoadedModule, load_text};
+use audit::run::Run;
+use cache::{Cache, Mode};
+use project::load::{LoadedModule, load_text};
+use sorted_prover::decomposed::{PLAIN, decompose};
 use verdict::theorem::TheoremStatus;
-use verdict::times::StageTimes;
 
 use crate::twin_budget::{Effort, TwinBudget};
 use crate::{Setup, prove_without_witnesses, render_run, root, twin_models};
@@ -137,10 +137,7 @@ pub fn run_true_theorems(block: &str, setup: &Setup<'_>) -> Run {
 }
 
 fn run(block: &str, setup: &Setup<'_>) -> Run {
-    prove_without_witnesses(
-        driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations),
-        setup,
-    )
+    prove_without_witnesses(decompose(problem::pose(Path::new(FILE), load(block)), PLAIN), setup)
 }
 
 /// Parses an example.
@@ -154,12 +151,12 @@ pub fn load(block: &str) -> LoadedModule {
 
 /// Returns the name and status of each theorem.
 fn theorem_statuses(run: &Run) -> Result<Vec<(String, TheoremStatus)>, Refusal> {
-    if run.front.has_errors() {
-        let codes = run.front.diagnostics.iter().map(|diagnostic| diagnostic.code.0.to_owned()).collect();
+    if run.problem.has_errors() {
+        let codes = run.problem.diagnostics.iter().map(|diagnostic| diagnostic.code.0.to_owned()).collect();
         return Err(Refusal { codes, rendered: render_run(run) });
     }
     let verdicts = run.proof.iter().flat_map(|proof| proof.verdicts.theorems.iter());
-    let plans = run.front.decomposition.iter().flat_map(|decomposition| &decomposition.tree.theorems);
+    let plans = run.decomposition.iter().flat_map(|decomposition| &decomposition.tree.theorems);
     let refusals: Vec<String> = plans
         .clone()
         .filter_map(|plan| plan.rejection.as_ref())

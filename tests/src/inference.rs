@@ -24,11 +24,16 @@ pub fn summarize_inference(
     folders: &[PathBuf],
     time: Duration,
 ) -> (&'static str, usize) {
-    let front = read(name, text, folders);
-    if front.has_errors() {
+    let decomposed = read(name, text, folders);
+    if decomposed.problem.has_errors() {
         return ("cannot be decomposed", 0);
     }
-    match infer(&front, &local_solving(&Stop::default()), Options { time, ..Options::default() }, &|_| {}) {
+    match infer(
+        &decomposed.problem,
+        &local_solving(&Stop::default()),
+        Options { time, ..Options::default() },
+        &|_| {},
+    ) {
         Ok(answer) => match answer.outcome {
             InferenceOutcome::Invariant(found) => ("found", found.conjuncts.len()),
             InferenceOutcome::AlreadyProved(_) => ("nothing needed", 0),

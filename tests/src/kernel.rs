@@ -4,8 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use budget::stop::Stop;
-use engine::driver::Front;
-use engine::load::{LoadedModule, load_text};
 use kernel::Advisor;
 use kernel::certificate::{ModuleProof, Rule, Step};
 use kernel::check::Kernel;
@@ -13,6 +11,9 @@ use lang::ast::UnitKind;
 use lang::resolve::{Options, Purpose, UnparsedNames, resolve, resolve_with};
 use lang::resolved::Module;
 use lang::typed::FactKind;
+use problem::Problem;
+use project::load::{LoadedModule, load_text};
+use sorted_prover::decomposed::Decomposed;
 use untyped::pool::Pool;
 use untyped::triggers::Selective;
 use untyped::{Effort, Proof, Request, Samples};
@@ -21,7 +22,7 @@ use crate::confirmation::{Everything, TestSolver};
 use crate::{expectations, local_limits, read, root, z3};
 
 /// Loads an example.
-pub fn example(block: &str) -> Front {
+pub fn example(block: &str) -> Decomposed {
     let folders = ["stdlib", "tests/soundness/modules", "tests/kernel"].map(|folder| root().join(folder));
     read("Example.pax", &expectations::module(block), &folders)
 }
@@ -37,16 +38,16 @@ pub fn example(block: &str) -> Front {
 /// | `\* tactic: JSON` | The next liveness tactic of the step above. |
 /// | `\* conjunct: JSON` | The next conjunct of its joint induction. |
 /// | `\* hints: JSON` | Its hints, by goal. Without them, each goal is tried with all hypotheses. |
-pub fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
+pub fn confirmed(problem: &Problem, block: &str) -> BTreeSet<String> {
     let written = ModuleProof { steps: written_steps(block), ..ModuleProof::default() };
     let formulas = written.formulas();
     let is_deduced =
         |name: &str| written.steps.iter().any(|step| step.subject == name && step.rule == Rule::Deduction);
-    let source = engine::kernel_source::source(front);
+    let source = problem::kernel_source::source(problem, None);
     let mut kernel = Kernel::new(&source, [].into(), &TestSolver, &Selective);
     let mut last = None;
-    for module in front.library.iter().rev().filter(|it| !it.standard).chain([&front.ast]) {
-        let is_root = std::ptr::eq(module, &raw const front.ast);
+    for module in problem.library.iter().rev().filter(|it| !it.standard).chain([&problem.ast]) {
+        let is_root = std::ptr::eq(module, &raw const problem.ast);
         let theorems = module.units.iter().filter_map(|unit| {
             let UnitKind::Theorem(theorem) = &unit.kind else { return None };
             theorem.name.as_ref().map(|name| name.text.clone())
@@ -125,27 +126,33 @@ pub fn usual_pool() -> Pool {
 }
 
 /// The named theorems of a module that the search proves.
-pub fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
-    proofs(front, pool, &[]).into_keys().collect()
+pub fn proved(problem: &Problem, pool: &Pool) -> BTreeSet<String> {
+    proofs(problem, pool, &[]).into_keys().collect()
 }
 
 /// The proofs that the search finds, by theorem.
-pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<String, Proof> {
-    search(front, pool, samples, if samples.is_empty() { Effort::Stated } else { Effort::Strengthened })
+pub fn proofs(problem: &Problem, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<String, Proof> {
+    search(problem, pool, samples, if samples.is_empty() { Effort::Stated } else { Effort::Strengthened })
 }
 
 /// The theorems that the search proves if it takes them for an inductive invariant.
-pub fn proved_as_conjuncts(front: &Front, pool: &Pool) -> BTreeSet<String> {
-    search(front, pool, &[], Effort::Thorough).into_keys().collect()
+pub fn proved_as_conjuncts(problem: &Problem, pool: &Pool) -> BTreeSet<String> {
+    search(problem, pool, &[], Effort::Thorough).into_keys().collect()
 }
 
-fn search(front: &Front, pool: &Pool, samples: &[&dyn Samples], effort: Effort) -> BTreeMap<String, Proof> {
-    let theorems = front.ast.units.iter().filter_map(|unit| {
+fn search(
+    problem: &Problem,
+    pool: &Pool,
+    samples: &[&dyn Samples],
+    effort: Effort,
+) -> BTreeMap<String, Proof> {
+    let theorems = problem.ast.units.iter().filter_map(|unit| {
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
         theorem.name.as_ref().map(|name| name.text.clone())
     });
-    let (related, source): (Vec<String>, _) = (theorems.collect(), engine::kernel_source::source(front));
-    let facts = resolve(&front.ast, &front.library, UnparsedNames::default()).value.facts.into_iter();
+    let (related, source): (Vec<String>, _) =
+        (theorems.collect(), problem::kernel_source::source(problem, None));
+    let facts = resolve(&problem.ast, &problem.library, UnparsedNames::default()).value.facts.into_iter();
     let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
 
     let prove = |name: &String| {

@@ -22,22 +22,25 @@ pub mod untyped;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use audit::run::{Run, search_status};
 use budget::stop::{Reason, Stop};
+use cache::Cache;
 use describe::Request;
 use describe::vacuity::VacuityRun;
-use engine::attempt::Solving;
-use engine::cache::Cache;
-use engine::driver::{self, Front, Run, Until, search_status};
-use engine::load::load_text;
-use engine::select::Selection;
-use engine::solvers::Backends;
+use engine::driver;
 use lang::diag::Diagnostic;
+use problem::Problem;
+use problem::select::Selection;
+use project::load::load_text;
 use report::text::Style;
+use resources::Resources;
+use resources::solvers::Backends;
 use solver::backend::Limits;
 use solver::discharge::CallCache;
+use sorted_prover::decomposed::{Decomposed, PLAIN, decompose};
+use sorted_prover::solving::Solving;
 use studies::vacuity;
 use verdict::exit::ExitStatus;
-use verdict::times::StageTimes;
 use verdict::{Policy, Verdict};
 
 pub use crate::solvers::{fresh_z3, z3};
@@ -103,7 +106,12 @@ pub fn local_limits() -> Limits {
 /// Default solver settings, with two workers.
 pub fn local_solving(stop: &Stop) -> Solving<'_> {
     solvers::keep_processes();
-    Solving { n_workers: 2, limits: local_limits(), ..Solving::new(&|_: usize| z3(), stop) }
+    Solving::new(Resources {
+        n_workers: 2,
+        limits: local_limits(),
+        build: engine::identity::STAGES,
+        ..Resources::new(&|_: usize| z3(), stop)
+    })
 }
 
 /// The root of the workspace.
@@ -115,17 +123,17 @@ pub fn root() -> PathBuf {
 ///
 /// # Panics
 /// If a file cannot be read.
-pub fn read(name: &str, text: &str, folders: &[PathBuf]) -> Front {
+pub fn read(name: &str, text: &str, folders: &[PathBuf]) -> Decomposed {
     let loaded = load_text(name, text.to_owned(), folders).expect("readable files");
-    driver::front(Path::new(name), loaded, StageTimes::default(), Until::Obligations)
+    decompose(problem::pose(Path::new(name), loaded), PLAIN)
 }
 
 /// Loads a module for untyped evaluation, with the sort assumptions that its report lists.
 pub fn load_untyped(text: &str, folders: &[PathBuf]) -> Untyped {
-    let front = read("Example.pax", text, folders);
-    match &front.typed {
+    let decomposed = read("Example.pax", text, folders);
+    match &decomposed.problem.typed {
         Some(typed) => Untyped::with_sorts(text, typed, folders),
-        None => Untyped::new(&front.ast, &front.library),
+        None => Untyped::new(&decomposed.problem.ast, &decomposed.problem.library),
     }
 }
 
@@ -133,14 +141,14 @@ pub fn load_untyped(text: &str, folders: &[PathBuf]) -> Untyped {
 ///
 /// # Panics
 /// If `only` contains an invalid glob.
-pub fn prove(front: Front, setup: &Setup<'_>) -> Run {
-    solving(setup, |selection, solving| driver::prove(front, selection, solving).expect("no I/O errors"))
+pub fn prove(problem: impl Into<driver::Request>, setup: &Setup<'_>) -> Run {
+    solving(setup, |selection, solving| driver::prove(problem, selection, solving).expect("no I/O errors"))
 }
 
 /// Like [`prove`], for tests that do not look at the scope.
-pub fn prove_without_witnesses(front: Front, setup: &Setup<'_>) -> Run {
+pub fn prove_without_witnesses(problem: impl Into<driver::Request>, setup: &Setup<'_>) -> Run {
     solving(setup, |selection, solving| {
-        driver::prove_without_witnesses(front, selection, solving).expect("no I/O errors")
+        driver::prove_without_witnesses(problem, selection, solving).expect("no I/O errors")
     })
 }
 
@@ -148,9 +156,9 @@ pub fn prove_without_witnesses(front: Front, setup: &Setup<'_>) -> Run {
 ///
 /// # Panics
 /// If `only` contains an invalid glob.
-pub fn prove_and_check_vacuity(front: Front, setup: &Setup<'_>) -> VacuityRun {
+pub fn prove_and_check_vacuity(problem: impl Into<driver::Request>, setup: &Setup<'_>) -> VacuityRun {
     solving(setup, |selection, solving| {
-        let run = driver::prove(front, selection, solving).expect("no I/O errors");
+        let run = driver::prove(problem, selection, solving).expect("no I/O errors");
         let rows = vacuity::check_vacuity(&run, selection, solving);
         VacuityRun { run, rows }
     })
@@ -163,19 +171,23 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
     if setup.is_stopped {
         stop.set(Reason::Asked);
     }
+    let local = local_solving(&stop);
     let solving = Solving {
-        n_workers: setup.n_workers,
         rlimit: setup.rlimit,
-        limits: Limits { timeout: setup.timeout.unwrap_or(local_limits().timeout), ..local_limits() },
-        backends: setup.make_backend,
         search: setup.search,
         may_retry: setup.may_retry,
         may_redecompose: setup.may_redecompose,
         may_prove_untyped: setup.may_prove_untyped,
         learning: setup.learning,
         calls: setup.calls,
-        cache: setup.cache,
-        ..local_solving(&stop)
+        resources: Resources {
+            n_workers: setup.n_workers,
+            limits: Limits { timeout: setup.timeout.unwrap_or(local_limits().timeout), ..local_limits() },
+            backends: setup.make_backend,
+            cache: setup.cache,
+            ..local.resources
+        },
+        ..local
     };
     work(&selection, &solving)
 }
@@ -191,54 +203,59 @@ pub const VACUITY_CODES: [&str; 6] = [
 ];
 
 /// Runs the command that reports `code` on an example, and returns its diagnostics and exit status.
-pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
+pub fn diagnose_example(code: &str, example: &str) -> (Problem, Vec<Diagnostic>, ExitStatus) {
     if ["not-executable", "not-local"].contains(&code) {
         return extract_example(example);
     }
-    let front = read("Example.pax", example, &[]);
+    let problem = read("Example.pax", example, &[]);
     if VACUITY_CODES.contains(&code) {
-        let looked = prove_and_check_vacuity(front, &Setup::default());
+        let looked = prove_and_check_vacuity(problem, &Setup::default());
         let (found, status) = (looked.findings(), looked.exit());
-        return (looked.run.front, found, status);
+        return (looked.run.problem, found, status);
     }
     let search =
         ["violated", "false-step", "liveness-premise"].contains(&code).then_some(Duration::from_secs(600));
-    let may_prove_untyped = code == "missing-citation" || engine::written::FAILURE_CODES.contains(&code);
-    let run = prove(front, &Setup { search, may_prove_untyped, ..Setup::default() });
+    let may_prove_untyped =
+        code == "missing-citation" || untyped_prover::written::FAILURE_CODES.contains(&code);
+    let run = prove(problem, &Setup { search, may_prove_untyped, ..Setup::default() });
     let (found, status) = (all_findings(&run), search_status(&run));
-    (run.front, found, status)
+    (run.problem, found, status)
 }
 
 /// Extracts a module and proves its locality, and returns the diagnostics and the exit status.
 ///
 /// # Panics
 /// If a file cannot be read.
-pub fn extract_example(example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
+pub fn extract_example(example: &str) -> (Problem, Vec<Diagnostic>, ExitStatus) {
     let loaded = load_text("Example.pax", example.to_owned(), &[]).expect("readable files");
     let options = extract::Options { specification: None, runtime: None };
-    let (front, extraction) = extract::extract(Path::new("Example.pax"), loaded, &options);
-    let Some(extraction) = extraction.filter(|_| !front.has_errors()) else {
-        let found = front.diagnostics.clone();
-        return (front, found, ExitStatus::Usage);
+    let (decomposed, extraction) = extract::extract(Path::new("Example.pax"), loaded.into(), &options);
+    let Some(extraction) = extraction.filter(|_| !decomposed.problem.has_errors()) else {
+        let found = decomposed.problem.diagnostics.clone();
+        return (decomposed.problem, found, ExitStatus::Usage);
     };
-    let run = prove(front, &Setup { rlimit: Some(200_000), may_redecompose: false, ..Setup::default() });
+    let run = prove(decomposed, &Setup { rlimit: Some(200_000), may_redecompose: false, ..Setup::default() });
     let (found, status) = (extraction.unproved_locality(&run, false), search_status(&run));
-    (run.front, found, status)
+    (run.problem, found, status)
 }
 
 /// Returns all diagnostics of a run.
 pub fn all_findings(run: &Run) -> Vec<Diagnostic> {
-    run.front.diagnostics.iter().cloned().chain(verdict_of(run).proof_diagnostics(false)).collect()
+    run.problem.diagnostics.iter().cloned().chain(verdict_of(run).proof_diagnostics(false)).collect()
 }
 
 /// Renders all diagnostics of a run as plain text.
 pub fn render_run(run: &Run) -> String {
-    render_diagnostics(&run.front, &all_findings(run))
+    render_diagnostics(&run.problem, &all_findings(run))
 }
 
 /// Renders diagnostics as plain text.
-pub fn render_diagnostics(front: &Front, findings: &[Diagnostic]) -> String {
-    report::diagnostics::render_diagnostics(&front.sources, findings, Style { is_colored: false, detail: 1 })
+pub fn render_diagnostics(problem: &Problem, findings: &[Diagnostic]) -> String {
+    report::diagnostics::render_diagnostics(
+        &problem.sources,
+        findings,
+        Style { is_colored: false, detail: 1 },
+    )
 }
 
 /// The request of a test that does not ask the kernel.

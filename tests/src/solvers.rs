@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::{env, thread};
 
 use budget::stop::Stop;
-use engine::solvers::{Backends, SolverPool};
 use harness::answers::{self, KeptAnswers};
+use resources::solvers::{Backends, SolverPool};
 use solver::backend::Backend;
 use solver::worker::WorkerCommand;
 

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use engine::driver::Front;
 use eval::search::conjuncts;
 use eval::specification;
 use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
 use lang::typed::{Expr, ExprKind, Fact, Module};
+use problem::Problem;
 
 /// A spec without its invariant.
 #[derive(Debug)]
@@ -21,8 +21,8 @@ pub struct Stripped {
 
 /// Replaces a module's theorems by one that states the type invariant and the last conjunct of the last
 /// invariance theorem. Returns `None` if there is no such theorem or if no conjunct would be removed.
-pub fn strip_invariants(front: &Front) -> Option<Stripped> {
-    let module = front.typed.as_ref()?;
+pub fn strip_invariants(problem: &Problem) -> Option<Stripped> {
+    let module = problem.typed.as_ref()?;
     let claims = |fact: &Fact| fact.root.then(|| specification::invariance_claim(module, fact)).flatten();
     let last = module.facts.iter().rev().find(|fact| claims(fact).is_some())?;
     let ExprKind::Implies(premise, _) = &last.statement.kind else { return None };
@@ -43,7 +43,7 @@ pub fn strip_invariants(front: &Front) -> Option<Stripped> {
     let taken = all.iter().filter(|part| !kept.contains(&print(module, part)));
     let taken = taken.flat_map(|part| conjuncts(module, "part", part));
     let n_written = taken.map(|part| print(module, &part.formula)).collect::<BTreeSet<_>>().len();
-    (n_written > 0).then(|| Stripped { text: with_only_theorem(front, &theorem), n_removed: n_written })
+    (n_written > 0).then(|| Stripped { text: with_only_theorem(problem, &theorem), n_removed: n_written })
 }
 
 /// Splits an invariant into conjuncts, expanding definitions that group named conjuncts.
@@ -75,9 +75,9 @@ fn is_type_invariant(module: &Module, formula: &Expr) -> bool {
 }
 
 /// Prints the module with `theorem` replacing its theorems, and without unused definitions.
-fn with_only_theorem(front: &Front, theorem: &str) -> String {
-    let root = &front.ast;
-    let text = |unit: &Unit| front.sources.text(unit.span);
+fn with_only_theorem(problem: &Problem, theorem: &str) -> String {
+    let root = &problem.ast;
+    let text = |unit: &Unit| problem.sources.text(unit.span);
     let name = |unit: &Unit| match &unit.kind {
         UnitKind::Operator(def) => Some(def.name.text.clone()),
         UnitKind::Function(def) => Some(def.name.text.clone()),
@@ -97,7 +97,7 @@ fn with_only_theorem(front: &Front, theorem: &str) -> String {
                 needed.extend(words(text(unit)));
                 // `INSTANCE` implicitly substitutes definitions for parameters of the same name.
                 if matches!(unit.kind, UnitKind::InstanceDef(_)) {
-                    let units = front.library.iter().flat_map(|module| &module.units);
+                    let units = problem.library.iter().flat_map(|module| &module.units);
                     let declarations =
                         units.filter(|it| matches!(it.kind, UnitKind::Constants(_) | UnitKind::Variables(_)));
                     needed.extend(declarations.flat_map(|it| words(text(it))));

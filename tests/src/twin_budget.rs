@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::time::Duration;
 
+use audit::run::Run;
 use budget::stop::Stop;
-use engine::cache::{Cache, Mode};
-use engine::driver::Run;
-use engine::solvers::Backends;
+use cache::{Cache, Mode};
+use resources::solvers::Backends;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::discharge::CallCache;
 use vcgen::vc::{Stage, Vc};
@@ -45,8 +45,7 @@ pub(crate) struct TwinBudget {
 impl TwinBudget {
     pub(crate) fn new(effort: Effort, true_theorems: &Run, cache_folder: &Path) -> Self {
         let mut costs = Vec::new();
-        if let (Some(proof), Some(decomposition)) = (&true_theorems.proof, &true_theorems.front.decomposition)
-        {
+        if let (Some(proof), Some(decomposition)) = (&true_theorems.proof, &true_theorems.decomposition) {
             let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
             for (_, verdict) in theorems.filter(|(plan, _)| plan.root) {
                 costs.extend(verdict.needed.iter().map(|idx| proof.attempts[idx].rlimit).max());

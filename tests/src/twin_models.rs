@@ -7,14 +7,12 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use budget::stop::Stop;
-use engine::configuration::Configuration;
-use engine::driver::{self, Front, Until};
-use engine::load::LoadedModule;
-use engine::model;
 use lang::sort::Sort;
 use lang::source::Span;
+use problem::pose;
+use problem::source::Source;
+use project::configuration::Configuration;
 use verdict::theorem::TheoremStatus;
-use verdict::times::StageTimes;
 
 use crate::expectations::{FILE, load};
 use crate::{Setup, local_solving, prove_without_witnesses};
@@ -22,7 +20,7 @@ use crate::{Setup, local_solving, prove_without_witnesses};
 /// Reports it if the prover alone proves the false theorem `name` of an example with a configuration.
 pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
     let mut loaded = load(block);
-    let module = front(loaded.clone(), Until::Typed).typed?;
+    let module = pose(Path::new(FILE), loaded.clone()).typed?;
     let mut bindings = String::new();
     for constant in &module.constants {
         if let Some(value) = small_value(&constant.sort, &constant.name) {
@@ -35,26 +33,22 @@ pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
     let span = Span { file, start: 0, end: 0 };
     loaded.configuration =
         Some(Configuration { name: "Example.cfg".to_owned(), span, config, assumed: None });
-    model::prepare(&mut loaded, &[]);
-    let model = loaded.model.clone()?;
+    let mut source = Source::configured(loaded, &[]);
+    let model = source.model.clone()?;
     // Constants that violate an assumption are no model of the example.
     if !bindings.is_empty() && !model.test_assumptions().false_facts.is_empty() {
         return None;
     }
-    loaded.model = Some(model.for_mutant());
+    source.model = Some(model.for_mutant());
 
-    let run = prove_without_witnesses(front(loaded, Until::Obligations), setup);
-    let decomposition = run.front.decomposition.as_ref()?;
+    let run = prove_without_witnesses(pose(Path::new(FILE), source), setup);
+    let decomposition = run.decomposition.as_ref()?;
     let mut theorems = decomposition.tree.theorems.iter().zip(&run.proof.as_ref()?.verdicts.theorems);
     let (plan, _) = theorems.find(|(plan, it)| plan.name == name && it.status == TheoremStatus::Proved)?;
 
     let theorem = &decomposition.program.module.facts[plan.fact];
     (bindings.is_empty() || model.violates(theorem, &local_solving(&Stop::default())))
         .then(|| format!("`{name}` must not be proved with the configuration\n{bindings}"))
-}
-
-fn front(loaded: LoadedModule, until: Until) -> Front {
-    driver::front(Path::new(FILE), loaded, StageTimes::default(), until)
 }
 
 /// A value of a sort, as a configuration writes it.

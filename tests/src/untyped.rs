@@ -79,8 +79,8 @@ impl Untyped {
         for (number, assumption) in typed.implicit_assumptions.iter().enumerate() {
             let _ = write!(extended, "\n{}{number} == {}", Self::ASSUMPTION_PREFIX, assumption.statement);
         }
-        let front = read("Example.pax", &format!("{extended}{end}"), folders);
-        let mut untyped = Self::new(&front.ast, &front.library);
+        let problem = read("Example.pax", &format!("{extended}{end}"), folders);
+        let mut untyped = Self::new(&problem.problem.ast, &problem.problem.library);
         for (number, assumption) in typed.implicit_assumptions.iter().enumerate() {
             let name = format!("{}{number}", Self::ASSUMPTION_PREFIX);
             let def = untyped.module.defs.iter().find(|def| def.name == name);

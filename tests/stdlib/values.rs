@@ -309,7 +309,7 @@ const TABLES: &[Table] = &[
             ("RemoveFirstMatch([i \\in 1..3 |-> i], LAMBDA x : x > 3)", "[i \\in 1..3 |-> i]"),
             ("Cons(0, [i \\in 1..2 |-> i])", "[i \\in 1..3 |-> i - 1]"),
             ("Snoc(3, [i \\in 1..2 |-> i])", "[i \\in 1..3 |-> i]"),
-            ("Front([i \\in 1..3 |-> i])", "[i \\in 1..2 |-> i]"),
+            ("Problem([i \\in 1..3 |-> i])", "[i \\in 1..2 |-> i]"),
             ("Last([i \\in 1..3 |-> i + 5])", "8"),
             ("SeqMod(6, 3)", "3"),
             ("IsPrefix([i \\in 1..2 |-> i], [i \\in 1..3 |-> i])", "TRUE"),
@@ -397,9 +397,13 @@ fn definitions_have_the_expected_values() {
             let _ = writeln!(claims, "E{position} == ({expression}) = ({value})");
         }
         let module = format!("---- MODULE Test ----\nEXTENDS Integers, FiniteSets, {name}\n{claims}====\n");
-        let front = read("Test.pax", &module, &[]);
-        let Some(typed) = front.typed.as_ref().filter(|_| !front.has_errors()) else {
-            wrong.push(format!("{name}:\n{}", render_diagnostics(&front, &front.diagnostics)));
+        let decomposed = read("Test.pax", &module, &[]);
+        let Some(typed) = decomposed.problem.typed.as_ref().filter(|_| !decomposed.problem.has_errors())
+        else {
+            wrong.push(format!(
+                "{name}:\n{}",
+                render_diagnostics(&decomposed.problem, &decomposed.problem.diagnostics)
+            ));
             continue;
         };
         let sizes = typed.sorts.uninterpreted.iter().fold(IdVec::new(), |mut sizes, _| {
@@ -464,7 +468,7 @@ fn each_definition_has_a_value_in_the_tables() {
         if ["Strategies", "TLAPS"].contains(&name.as_str()) || WITHOUT_VALUES.contains(&name.as_str()) {
             continue;
         }
-        let module = read(&format!("{name}.pax"), &read_file(&path), &[]).ast;
+        let module = read(&format!("{name}.pax"), &read_file(&path), &[]).problem.ast;
         let table =
             TABLES.iter().find(|(module_name, _)| *module_name == name).map_or(&[][..], |(_, table)| table);
         for operator in exported_definitions(&module) {

@@ -9,10 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexSet;
 use lang::source::Span;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent, key};
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, OperatorId, Quantifier, Time, VariableId};
 
-use crate::alpha::AlphaEquivalent;
-use crate::alpha::{is_alpha_equivalent, key};
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
@@ -578,7 +577,7 @@ struct NeededDomains<'a> {
     params: BTreeSet<LocalId>,
     /// The enclosing binders.
     enclosing: Vec<Binder>,
-    found: BTreeMap<crate::alpha::Key, Expr>,
+    found: BTreeMap<lang::typed::alpha::Key, Expr>,
 }
 
 impl NeededDomains<'_> {

@@ -10,6 +10,7 @@ mod action_lemma;
 mod auxiliary;
 mod by_cases;
 mod candidate_invariants;
+mod checks_only;
 mod consecution;
 mod counted_sets;
 mod derivations;
@@ -38,7 +39,6 @@ mod theorem;
 mod tree_builder;
 mod type_checking;
 mod unfolding;
-mod untyped;
 mod vacuity;
 mod well_definedness;
 mod written;
@@ -47,7 +47,6 @@ use lang::diag::Checked;
 use lang::typed::{Expr, ExprKind, FactKind, Module, Time};
 
 pub(crate) use self::step_context::tier;
-use crate::alpha::Key;
 use crate::obligation::ProofTree;
 use crate::program::Program;
 use crate::stack::with_large_stack;
@@ -59,6 +58,7 @@ pub(crate) use facts::definition_label;
 pub use facts::{FOUND, is_constant};
 pub use finiteness::{assume_finite, with_finiteness};
 pub use goal::Leaf;
+use lang::typed::alpha::Key;
 pub(crate) use property::{AbstractAction, Property, classify_theorem, is_temporal};
 pub use recheck::{NEXT_VALUE_LABEL_PREFIX, rewrite_step_obligation};
 pub(crate) use recursion::descent::{self, Descent};
@@ -71,8 +71,8 @@ pub use written::{BY_DEFINED_STEPS, BY_STEPS, has_written_proof};
 
 pub use subject::{SpecPosition, Subject};
 
+pub use checks_only::ActionChecks;
 pub(crate) use unfolding::match_recursive_equation;
-pub use untyped::{UNTYPED, UntypedProof};
 pub use vacuity::{add_definitions, branch_source_hypotheses};
 pub(crate) use well_definedness::is_error_branch;
 

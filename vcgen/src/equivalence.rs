@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier};
 
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::program::Program;
 

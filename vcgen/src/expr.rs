@@ -78,7 +78,7 @@ pub fn substitute_one(program: &Program, expr: &Expr, id: LocalId, value: &Expr)
 
 /// Replaces each occurrence of a term. No binder of `expr` may capture a variable of either term.
 pub fn replace(expr: &Expr, term: &Expr, replacement: &Expr) -> Expr {
-    if expr.sort == term.sort && crate::alpha::is_alpha_equivalent(expr, term) {
+    if expr.sort == term.sort && lang::typed::alpha::is_alpha_equivalent(expr, term) {
         return replacement.clone();
     }
     map_children(expr, &mut |child| replace(child, term, replacement))

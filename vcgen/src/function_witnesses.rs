@@ -3,9 +3,9 @@
 //! Like those of [`crate::extremes`], they become a further disjunct of the existential formula.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, LocalId, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;

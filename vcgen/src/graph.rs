@@ -6,9 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lang::diag::{Code, Diagnostic};
-use lang::source::Span;
-use lang::typed::{Module, Proof};
 use petgraph::Direction;
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -36,19 +33,6 @@ pub struct ProofGraph {
 }
 
 impl ProofGraph {
-    /// The graph of the facts that hints (`BY ...`) cite.
-    pub fn of_hints(module: &Module) -> Self {
-        let mut graph = Self::default();
-        for (fact_idx, fact) in module.facts.iter().enumerate() {
-            if let Proof::By(hints) = &fact.proof {
-                for cited in &hints.facts {
-                    graph.add_use(ProofNode::Fact(fact_idx), ProofNode::Fact(*cited));
-                }
-            }
-        }
-        graph
-    }
-
     /// Records that the proof of `claim` uses `premise`.
     pub fn add_use(&mut self, claim: ProofNode, premise: ProofNode) {
         let (claim, premise) = (self.node(claim), self.node(premise));
@@ -58,7 +42,7 @@ impl ProofGraph {
     }
 
     /// The cycles, as sorted strongly connected components (Tarjan's algorithm).
-    pub fn cycles(&self) -> Vec<Vec<ProofNode>> {
+    fn cycles(&self) -> Vec<Vec<ProofNode>> {
         let mut cycles: Vec<Vec<ProofNode>> = tarjan_scc(&self.graph)
             .into_iter()
             .filter(|group| match group.as_slice() {
@@ -108,43 +92,6 @@ impl ProofGraph {
     fn node(&mut self, claim: ProofNode) -> NodeIndex {
         *self.nodes.entry(claim).or_insert_with(|| self.graph.add_node(claim))
     }
-}
-
-/// An error for each cycle among the facts that hints cite: such facts would prove themselves.
-pub fn circular_proofs(module: &Module) -> Vec<Diagnostic> {
-    let cycles = ProofGraph::of_hints(module).cycles();
-    cycles.iter().map(|cycle| circular_proof(module, cycle)).collect()
-}
-
-fn circular_proof(module: &Module, cycle: &[ProofNode]) -> Diagnostic {
-    let facts: Vec<(&str, Span)> = cycle
-        .iter()
-        .filter_map(|claim| match claim {
-            ProofNode::Fact(fact_idx) => Some(*fact_idx),
-            ProofNode::Obligation(_) | ProofNode::Inherited(_) => None,
-        })
-        .map(|fact_idx| {
-            let fact = &module.facts[fact_idx];
-            let span = match &fact.proof {
-                Proof::By(hints) => hints.span,
-                Proof::None | Proof::Omitted(_) | Proof::Structured(_) => fact.span,
-            };
-            (fact.name.as_str(), span)
-        })
-        .collect();
-    let names: Vec<String> = facts.iter().map(|(name, _)| format!("`{name}`")).collect();
-    let message = match names.as_slice() {
-        [single] => format!("the proof of {single} cites {single} itself"),
-        _ => format!("the proofs of {} cite one another in a cycle", names.join(", ")),
-    };
-    let (_, first) = facts[0];
-    let mut diagnostic =
-        Diagnostic::error(Code("circular-proof"), message, first, "this proof depends on itself")
-            .help("cite only facts whose proofs do not lead back here");
-    for (name, span) in &facts[1..] {
-        diagnostic = diagnostic.because(*span, format!("through the proof of `{name}`"));
-    }
-    diagnostic
 }
 
 #[cfg(test)]

@@ -7,7 +7,6 @@
 )]
 
 pub mod action;
-pub mod alpha;
 pub mod decompose;
 pub mod enabled;
 mod equivalence;

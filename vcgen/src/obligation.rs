@@ -11,10 +11,10 @@ use std::sync::Arc;
 use lang::diag::Diagnostic;
 use lang::ids::{IdVec, define_id};
 use lang::source::Span;
+use lang::typed::alpha::Key;
 use lang::typed::{Expr, LocalId};
 
 use crate::action::Branch;
-use crate::alpha::Key;
 use crate::decompose::{SpecPosition, liveness};
 use crate::program::Program;
 use crate::step_limit::TooLarge;

@@ -26,9 +26,9 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use indexmap::IndexMap;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use lang::typed::{Arithmetic, Comparison, Expr, ExprKind, Form};
 
-use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 use crate::trail::Rule;

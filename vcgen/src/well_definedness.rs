@@ -30,6 +30,7 @@ use std::rc::Rc;
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
+use lang::typed::alpha::AlphaEquivalent;
 use lang::typed::{
     Arithmetic, Binder, Comparison, ConstantId, Expr, ExprKind, FactKind, ImplicitAssumptionKind, LocalId,
     OperatorId, Time, VariableId,
@@ -38,7 +39,6 @@ use lang::typed::{
 use self::condition::{Scope, distinct, within};
 use self::type_facts::TypeFact;
 use self::visited::Visited;
-use crate::alpha::AlphaEquivalent;
 use crate::expr;
 use crate::program::Program;
 pub(crate) use branches::BranchWalk;

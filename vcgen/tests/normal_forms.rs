@@ -6,15 +6,14 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use lang::ast;
 use lang::check::check_sorts;
 use lang::parse::parse;
-use lang::print_typed;
 use lang::resolve::resolve;
 use lang::source::SourceMap;
 use lang::typed::Expr;
+use lang::typed::alpha::{Key, key, key_with};
+use lang::{ast, print_typed};
 use vcgen::action::{Branch, branches};
-use vcgen::alpha::{Key, key, key_with};
 use vcgen::program::Program;
 use vcgen::rewrite::rewrite_closed;
 

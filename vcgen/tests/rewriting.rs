@@ -8,19 +8,19 @@ mod formulas;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use evaluate::{State, Value, sequence};
-use formulas::{Random, Writer};
 use lang::ast;
 use lang::check::check_sorts;
 use lang::parse::parse;
 use lang::resolve::resolve;
 use lang::source::SourceMap;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Expr, Module, Time, VariableId};
-use vcgen::alpha::{Key, key};
-use vcgen::expr;
-use vcgen::print;
 use vcgen::program::Program;
 use vcgen::rewrite::{Known, rewrite, rewrite_closed};
+use vcgen::{expr, print};
+
+use evaluate::{State, Value, sequence};
+use formulas::{Random, Writer};
 
 const LIBRARY: [&str; 4] = [
     include_str!("../../stdlib/Naturals.pax"),

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use anyhow::{Result, bail, ensure};
+use cache::{Cache, SAMPLE, SharedCache, default_folder, spot_check};
 use clap::{Args, ValueEnum};
-use engine::cache::{self, Cache, SAMPLE, SharedCache, default_folder, spot_check};
 
 /// The mode and location of the cache.
 #[derive(Clone, Debug, Args)]

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use engine::configuration::ApalacheOptions;
-use engine::shard::Shard;
+use problem::shard::Shard;
+use project::configuration::ApalacheOptions;
 
 use super::{CacheOptions, Input, KernelOptions, OutputOptions, SolverOptions};
 
@@ -97,8 +97,8 @@ fn identifier(text: &str) -> Result<String, String> {
 
 impl Prove {
     /// How written proofs are checked.
-    pub fn step_options(&self) -> engine::written::StepOptions {
-        engine::written::StepOptions {
+    pub fn step_options(&self) -> problem::written::StepOptions {
+        problem::written::StepOptions {
             is_required: self.require_steps,
             is_uncached: self.kernel.demand() == verdict::gate::Demand::Strict,
         }

@@ -5,19 +5,20 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, bail};
+use audit::run::{Run, search_status};
+use cache::Cache;
 use describe::Request;
 use describe::baseline::{
     BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_summary, render_write_result,
 };
-use engine::attempt::Solving;
-use engine::cache::Cache;
 use engine::confirm::confirm;
-use engine::driver::{self, Front, Run, Until, search_status};
-use engine::event::Event;
-use engine::search::stored::StoredProof;
-use engine::select::Selection;
-use engine::written::StepOptions;
+use engine::driver;
+use problem::select::Selection;
+use problem::written::StepOptions;
 use report::text::Style;
+use resources::event::Event;
+use sorted_prover::search::stored::StoredProof;
+use sorted_prover::solving::Solving;
 use studies::baseline::compare::{Thresholds, ids_needing_medians};
 use studies::baseline::requirements::{Requirements, compare_requiring};
 use studies::baseline::{Baseline, add_medians, configuration_name, file, observe};
@@ -194,9 +195,13 @@ fn for_each_module(
             if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
                 session.warm_up();
             }
-            let front = driver::read_main(file, &input.wanted(&[]), Until::Typed)?;
-            super::note_ignored_modules(file, &front.sources, &front.ast)?;
-            driver::prove(Front { stored: Some(stored), ..front }, &Selection::default(), &solving(rlimit))
+            let problem = problem::source::read_main(file, &input.wanted(&[]))?;
+            super::note_ignored_modules(file, &problem.sources, &problem.ast)?;
+            driver::prove(
+                driver::Request { stored: Some(stored), ..problem.into() },
+                &Selection::default(),
+                &solving(rlimit),
+            )
         };
         // Each configuration of a module has its own baseline.
         let usual =

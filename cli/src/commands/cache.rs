@@ -5,9 +5,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use engine::cache::archive::{ArchiveSummary, export, import};
-use engine::cache::default_folder;
-use engine::cache::folder::{CacheFolder, CacheStatistics};
+use cache::archive::{ArchiveSummary, export, import};
+use cache::default_folder;
+use cache::folder::{CacheFolder, CacheStatistics};
 use verdict::exit::ExitStatus;
 use verdict::wording::counted;
 

@@ -4,19 +4,21 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use audit::recheck::recheck;
+use audit::run::{Run, search_status};
 use describe::{line_without_kernel, module_diagnostics};
-use engine::driver::{self, Run, Until, search_status};
-use engine::event::Event;
+use engine::driver;
 use engine::options::Options;
-use engine::recheck::recheck;
-use engine::select::Selection;
 use indexmap::IndexMap;
+use problem::select::Selection;
 use report::json::millis;
 use report::schema_enums;
 use report::text::Style;
+use resources::event::Event;
 use schemars::JsonSchema;
 use serde::Serialize;
 use solver::cvc5::Cvc5;
+use sorted_prover::decomposed::{RECHECKS, decompose_selected};
 use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
 use verdict::exit::ExitStatus;
 use verdict::wording::counted;
@@ -40,8 +42,8 @@ pub fn run(args: &Certify, style: Style, supervisor: &Supervisor) -> Result<Outp
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
-        for front in driver::read_selected(file, wanted, &selection, Until::Rechecks)? {
-            let mut run = driver::prove(front, &selection, &solving)?;
+        for decomposed in decompose_selected(problem::source::read_all(file, wanted)?, &selection, RECHECKS) {
+            let mut run = driver::prove(decomposed, &selection, &solving)?;
             recheck(&mut run, &solving)?;
             let certified = certify(&run, &cvc5, &solving)?;
             modules.push(CrossCheckedModule { status: status(&run, &certified), run, certified });
@@ -115,8 +117,8 @@ fn tallies(certified: &[CrossCheck]) -> IndexMap<&'static str, Tally> {
 
 fn render_text(module: &CrossCheckedModule, version: &str, style: Style) -> String {
     let run = &module.run;
-    let mut out = module_diagnostics(&run.front, &run.front.diagnostics, style);
-    let _ = writeln!(out, "{}: Z3: {}", run.front.file.display(), line_without_kernel(run));
+    let mut out = module_diagnostics(&run.problem, &run.problem.diagnostics, style);
+    let _ = writeln!(out, "{}: Z3: {}", run.problem.file.display(), line_without_kernel(run));
     let tallies = tallies(&module.certified);
     if style.detail > 0 {
         let _ = writeln!(
@@ -205,7 +207,7 @@ fn render_json(modules: &[CrossCheckedModule], version: &str, status: ExitStatus
     let modules = modules
         .iter()
         .map(|module| Module {
-            file: module.run.front.file.display().to_string(),
+            file: module.run.problem.file.display().to_string(),
             exit_code: module.status.code(),
             kinds: tallies(&module.certified),
             questions: module.certified.iter().map(query_json).collect(),

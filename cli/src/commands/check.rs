@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
+use audit::run::Run;
 use describe::{Request, module_diagnostics};
-use engine::driver::{self, Run, Until};
 use report::diagnostics::format_diagnostic;
 use report::json;
 use report::text::Style;
@@ -23,8 +23,8 @@ pub fn run(args: &Check, style: Style) -> Result<Output> {
     emit::ensure_distinct_files(&args.reporting.emit)?;
     let mut runs = Vec::new();
     for file in &args.input.files {
-        let fronts = driver::read_all(file, &args.input.wanted(&[]), Until::Typed)?;
-        runs.extend(fronts.into_iter().map(|front| Run { front, proof: None, model: None }));
+        let problems = problem::source::read_all(file, &args.input.wanted(&[]))?;
+        runs.extend(problems.into_iter().map(|problem| Run::unproved(problem, None)));
     }
     let include = args.input.include.clone();
     let request =
@@ -51,26 +51,29 @@ pub fn run(args: &Check, style: Style) -> Result<Output> {
 
 fn render_human(runs: &[Run], style: Style) -> String {
     let mut out = String::new();
-    for Run { front, .. } in runs {
+    for Run { problem, .. } in runs {
         if style.detail > 0 {
-            out.push_str(&module_diagnostics(front, &front.diagnostics, style));
+            out.push_str(&module_diagnostics(problem, &problem.diagnostics, style));
         }
-        let conclusion = if front.has_errors() {
-            counted(front.diagnostics.len(), "diagnostic")
+        let conclusion = if problem.has_errors() {
+            counted(problem.diagnostics.len(), "diagnostic")
         } else {
             "no errors; nothing was proved".to_owned()
         };
-        let _ = writeln!(out, "{}: {conclusion}", front.file.display());
+        let _ = writeln!(out, "{}: {conclusion}", problem.file.display());
     }
     out
 }
 
 fn render_short(runs: &[Run]) -> String {
     let mut out = String::new();
-    for Run { front, .. } in runs {
-        for diagnostic in &front.diagnostics {
-            let _ =
-                writeln!(out, "{}", front.unnamed.describe(&format_diagnostic(&front.sources, diagnostic)));
+    for Run { problem, .. } in runs {
+        for diagnostic in &problem.diagnostics {
+            let _ = writeln!(
+                out,
+                "{}",
+                problem.unnamed.describe(&format_diagnostic(&problem.sources, diagnostic))
+            );
         }
     }
     out
@@ -123,10 +126,10 @@ pub(crate) enum Line<'a> {
 fn render_json(runs: &[Run]) -> serde_json::Result<String> {
     let files = runs
         .iter()
-        .map(|Run { front, .. }| File {
-            name: front.file.display().to_string(),
-            well_formed: !front.has_errors(),
-            diagnostics: front.diagnostics.iter().map(|it| json::message(&front.sources, it)).collect(),
+        .map(|Run { problem, .. }| File {
+            name: problem.file.display().to_string(),
+            well_formed: !problem.has_errors(),
+            diagnostics: problem.diagnostics.iter().map(|it| json::message(&problem.sources, it)).collect(),
         })
         .collect();
     let mut text = serde_json::to_string_pretty(&Report { schema_version: json::SCHEMA_VERSION, files })?;
@@ -136,10 +139,13 @@ fn render_json(runs: &[Run]) -> serde_json::Result<String> {
 
 fn render_jsonl(runs: &[Run], exit_code: u8) -> serde_json::Result<String> {
     let mut lines = Vec::new();
-    for Run { front, .. } in runs {
-        let messages = front.diagnostics.iter().map(|it| json::message(&front.sources, it));
+    for Run { problem, .. } in runs {
+        let messages = problem.diagnostics.iter().map(|it| json::message(&problem.sources, it));
         lines.extend(messages.map(|message| Line::Diagnostic { message }));
-        lines.push(Line::File { name: front.file.display().to_string(), well_formed: !front.has_errors() });
+        lines.push(Line::File {
+            name: problem.file.display().to_string(),
+            well_formed: !problem.has_errors(),
+        });
     }
     lines.push(Line::Summary { schema_version: json::SCHEMA_VERSION, exit_code });
     let lines: serde_json::Result<Vec<String>> = lines.iter().map(serde_json::to_string).collect();

@@ -6,16 +6,11 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
+use audit::model::facts::untested_text;
 use budget::stop::Stop;
-use engine::confirm::confirmation;
-use engine::event::unwatched;
-use engine::load::LoadedModule;
-use engine::model::ConfiguredModel;
-use engine::model::facts::untested_text;
 use engine::options::Options;
-use engine::select::Selection;
-use engine::solvers::{Backends, SolverPool};
-use engine::{driver, load, omissions, written};
+use engine::single_steps::SortedOpinion;
+use instances::ConfiguredModel;
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::check;
 use lang::ast;
@@ -23,13 +18,20 @@ use lang::diag::{Checked, Severity};
 use lang::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use lang::source::Span;
 use lang::typed::FactKind;
+use problem::select::Selection;
+use problem::source::{Source, load_main};
 use project::files::{self, InputKind};
+use project::load::LoadedModule;
+use project::{load, omissions};
 use report::text::Style;
+use resources::event::unwatched;
+use resources::solvers::{Backends, SolverPool};
 use untyped::pool::Pool;
+use untyped_prover::confirm::confirmation;
+use untyped_prover::written;
 use verdict::confirmation::{Confirmation, TheoremConfirmation};
 use verdict::exit::ExitStatus;
 use verdict::gate::status_of_certificate;
-use verdict::times::StageTimes;
 use verdict::unnamed::UnnamedFacts;
 use verdict::wording::listed;
 
@@ -60,14 +62,14 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
             main.steps.iter().any(|step| step.rule == Rule::Deduction && !step.formulas.is_empty());
         ensure!(!has_premises, "`{name}` adds type premises, which `--strict` forbids");
     }
-    let mut loaded = driver::load_main(file, &args.input.wanted(&[]))?;
+    let Source { module: mut loaded, mut model, .. } = load_main(file, &args.input.wanted(&[]))?;
     ensure_no_error(file, &loaded)?;
     let mut others = Vec::new();
     if loaded.root.name.text != main.module {
         let all = load::load_all(&load::find_module(file)?, &args.input.include)?;
         if let Some(named) = all.into_iter().find(|it| it.root.name.text == main.module) {
             others = theorems_of_main_module(&loaded, &named.root);
-            loaded = named;
+            (loaded, model) = (named, None);
             ensure_no_error(file, &loaded)?;
         }
     }
@@ -78,9 +80,14 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     super::warn_of_ignored_code(&diagnostics)?;
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
-    let proved = confirmed_by_steps(file, &loaded, args.jobs, supervisor)?;
+    let proved = confirmed_by_steps(
+        file,
+        Source { model: model.clone(), ..loaded.clone().into() },
+        args.jobs,
+        supervisor,
+    )?;
     let confirm = |model: Option<&ConfiguredModel>| {
-        let source = engine::kernel_source::source_of(
+        let source = problem::kernel_source::source_of(
             loaded.sources.clone(),
             loaded.root.clone(),
             loaded.library.clone(),
@@ -105,11 +112,11 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     let is_confirmed = |result: &Result<(Confirmation, _)>| {
         result.as_ref().is_ok_and(|it| status_of_certificate(&it.0) == ExitStatus::Proved)
     };
-    let (mut result, mut dropped) = (confirm(loaded.model.as_ref()), Vec::new());
+    let (mut result, mut dropped) = (confirm(model.as_ref()), Vec::new());
     // The certificate does not say which family its proof was made for.
-    let unbounded = loaded.model.as_ref().and_then(ConfiguredModel::without_bounds);
+    let unbounded = model.as_ref().and_then(ConfiguredModel::without_bounds);
     let with_free_data =
-        loaded.model.iter().chain(&unbounded).flat_map(|model| model.with_free_data().into_iter().rev());
+        model.iter().chain(&unbounded).flat_map(|model| model.with_free_data().into_iter().rev());
     for model in unbounded.iter().cloned().chain(with_free_data) {
         let other = (!is_confirmed(&result)).then(|| confirm(Some(&model)));
         if let Some(other) = other.filter(is_confirmed) {
@@ -308,22 +315,21 @@ fn pool(options: &Options, stop: &Stop) -> Result<Pool> {
 /// The theorems whose written proofs the kernel confirms. Such a proof is its own certificate.
 fn confirmed_by_steps(
     file: &Path,
-    loaded: &LoadedModule,
+    source: Source,
     jobs: Option<u16>,
     supervisor: &Supervisor,
 ) -> Result<Vec<(String, Span)>> {
-    let front = written::has_proofs(&loaded.root, &loaded.library)
-        .then(|| driver::front(file, loaded.clone(), StageTimes::default(), driver::Until::Typed));
-    let Some(front) = front.filter(written::has_complete_proofs) else { return Ok(Vec::new()) };
+    let problem = problem::written::has_proofs(&source.module.root, &source.module.library)
+        .then(|| problem::pose(file, source));
+    let Some(problem) = problem.filter(problem::written::has_complete_proofs) else { return Ok(Vec::new()) };
     let session = session(supervisor, Options { jobs, search: 0, ..Options::default() }, None)?;
 
-    let all = front.typed.iter().flat_map(|it| 0..it.facts.len()).collect();
+    let all = problem.typed.iter().flat_map(|it| 0..it.facts.len()).collect();
     let checked = written::check(
-        &front,
+        &problem,
         &all,
         Selection::everything(),
-        &session.solving(&supervisor.stop, &unwatched),
+        &SortedOpinion(session.solving(&supervisor.stop, &unwatched)).checking(),
     )?;
-    front.written.get_or_init(|| checked);
-    Ok(front.confirmed_by_steps())
+    Ok(checked.for_problem(&problem).confirmed_theorems())
 }

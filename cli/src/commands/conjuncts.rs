@@ -6,16 +6,18 @@ use std::sync::{Arc, Mutex, PoisonError};
 use anyhow::{Context as _, Result};
 use describe::Request;
 use describe::conjuncts::{AnswersSoFar, Shown, render_json, render_rest};
-use engine::attempt::Solving;
-use engine::configuration::module_path;
-use engine::conjuncts::{Judged, Judging, judge_with};
-use engine::driver::Front;
-use engine::event::Event;
-use engine::load::load_configured;
-use engine::options::{Options, ProofRequest};
-use engine::select::Selection;
+use engine::conjuncts::judge_with;
+use engine::options::Options;
+use problem::Problem;
+use problem::select::Selection;
+use problem::source::ProofRequest;
+use project::configuration::module_path;
 use project::files::{self, InputKind};
+use project::load::load_configured;
 use report::text::Style;
+use resources::event::Event;
+use sorted_prover::answers::{Judged, Judging};
+use sorted_prover::solving::Solving;
 use verdict::Policy;
 use verdict::exit::ExitStatus;
 use verdict::gate::Demand;
@@ -65,11 +67,11 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     let (is_human, shown) =
         (args.format == AnswerFormat::Human, Mutex::new((Shown::default(), String::new())));
     let so_far = Arc::new(Mutex::new(AnswersSoFar::default()));
-    let on_answer = |front: &Front, judged: &Judged| {
-        so_far.lock().unwrap_or_else(PoisonError::into_inner).add(front, judged);
+    let on_answer = |problem: &Problem, judged: &Judged| {
+        so_far.lock().unwrap_or_else(PoisonError::into_inner).add(problem, judged);
         if is_human && style.detail > 0 {
             let (shown, printed) = &mut *shown.lock().unwrap_or_else(PoisonError::into_inner);
-            let text = shown.render(front, judged, style);
+            let text = shown.render(problem, judged, style);
             printed.push_str(&text);
             // If standard output is not writable, writing the report fails too, and says so.
             watcher.suspend(|| drop(super::write_stdout(&text)));
@@ -108,7 +110,7 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     };
     let edited =
         skeleton.or_else(|| annotate::conjuncts::with_new_conjuncts(&judgment).filter(|_| args.write));
-    let (backup, saved) = emit::save_module(&judgment.run.front, edited.as_deref());
+    let (backup, saved) = emit::save_module(&judgment.run.problem, edited.as_deref());
 
     // Only a success is confirmed, and only it can be refused.
     let kernel =

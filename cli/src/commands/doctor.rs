@@ -4,14 +4,14 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use anyhow::Result;
+use audit::run::search_status;
 use budget::stop::Stop;
-use engine::driver::{Until, search_status};
-use engine::event::unwatched;
 use engine::identity;
 use engine::options::Options;
-use engine::select::Selection;
 use engine::session::Session;
+use problem::select::Selection;
 use project::texts::{SearchPath, Text};
+use resources::event::unwatched;
 use solver::backend::Limits;
 use vcgen::vc::{LabeledHypothesis, Stage, Symbol, Term, Vc, VcSort};
 use verdict::exit::ExitStatus;
@@ -84,9 +84,9 @@ fn test_solver(session: &Session) -> Result<(), String> {
 /// Checks that [`MODULE`] is proved.
 fn test_proof(session: &Session) -> Result<(), String> {
     let text = Text::new("Doctor.pax", MODULE);
-    let run = session
-        .analyse(text, &SearchPath::default(), Until::Obligations)
-        .and_then(|front| session.prove(front, &Selection::default(), &Stop::default(), &unwatched));
+    let run = session.analyse(text, &SearchPath::default()).and_then(|problem| {
+        engine::driver::prove(problem, &Selection::default(), &session.solving(&Stop::default(), &unwatched))
+    });
     let run = run.map_err(|error| error.to_string())?;
     let status = search_status(&run);
     if status == ExitStatus::Proved {

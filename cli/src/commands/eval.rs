@@ -5,10 +5,10 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Behavior, Evaluator, Limit, Named, Program, Stuck, Task, Value};
-use engine::load::{LoadedModule, import_core_modules, load_configured, use_built_in_operators};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolved::{Expr, ExprKind, Level, Module};
 use project::files::{self, InputKind};
+use project::load::{LoadedModule, import_core_modules, load_configured, use_built_in_operators};
 use project::model_check::{Prepared, prepare_with};
 use report::diagnostics::render_diagnostics;
 use report::text::Style;

@@ -5,20 +5,26 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
+use audit::run::{Proof, Run};
+use audit::statuses::ObligationVerdict;
+use audit::statuses::checks::CheckKind;
 use describe::explanation::drop_hypotheses::retry_without_each_hypothesis;
-use describe::explanation::find::{LookupError, find_obligation};
-use describe::explanation::{explain, text as explanation};
+use describe::explanation::find::{LookupError, find_id, find_obligation};
+use describe::explanation::{Explanation, explain, kernel_goal, text as explanation};
 use describe::{Request, module_diagnostics};
-use engine::attempt::{self, Attempt, AttemptContext, Finding, attempt};
-use engine::conjuncts::{self, Judging};
-use engine::driver::{self, Front, Proof, Run, Until};
-use engine::event::unwatched;
-use engine::select::{Selection, glob_of};
-use engine::statuses::ObligationVerdict;
-use engine::statuses::checks::CheckKind;
+use engine::conjuncts;
+use engine::driver;
+use lang::ids::Id;
+use problem::proof::{STEPS, UNTYPED};
+use problem::select::{Selection, glob_of};
 use project::stdlib;
 use report::text::Style;
-use vcgen::decompose::{Decomposition, UNTYPED};
+use resources::event::unwatched;
+use sorted_prover::answers::Judging;
+use sorted_prover::attempt::{Attempt, AttemptContext, Finding, attempt};
+use sorted_prover::decomposed::{Decomposed, TRAILS, decompose};
+use sorted_prover::solving::Solving;
+use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 use verdict::exit::ExitStatus;
 use verdict::times::StageTimes;
@@ -87,29 +93,31 @@ fn find_and_explain(
     }
     let mut not_found = None;
     let mut found = None;
-    let wanted = engine::options::ProofRequest {
+    let wanted = problem::source::ProofRequest {
         include: args.include.clone(),
         config: args.config.clone(),
         ..Default::default()
     };
-    for front in driver::read_all(file, &wanted, Until::Trails)? {
-        let Some(decomposition) = &front.decomposition else {
-            Details::send(|| Details::of_diagnostics(&front.sources, &front.diagnostics));
-            let text = module_diagnostics(&front, &front.diagnostics, style);
+    for problem in problem::source::read_all(file, &wanted)? {
+        let decomposed = decompose(problem, TRAILS);
+        let problem = &decomposed.problem;
+        let Some(decomposition) = &decomposed.decomposition else {
+            Details::send(|| Details::of_diagnostics(&problem.sources, &problem.diagnostics));
+            let text = module_diagnostics(problem, &problem.diagnostics, style);
             return Ok(Output { text, status: ExitStatus::Usage });
         };
-        super::warn_of_ignored_code(&front.diagnostics)?;
+        super::warn_of_ignored_code(&problem.diagnostics)?;
         match find_obligation(&decomposition.tree, pattern) {
             Ok(obligation_idx) => {
-                found = Some((front, Some(obligation_idx)));
+                found = Some((decomposed, Some(obligation_idx)));
                 break;
             }
             // The premises of a liveness proof and the goals of the kernel exist only once the proof has been found.
             Err(_)
                 if is_liveness_premise(decomposition, pattern)
-                    || pattern.contains(&format!(".{UNTYPED}.")) =>
+                    || [UNTYPED, STEPS].iter().any(|method| pattern.contains(&format!(".{method}."))) =>
             {
-                found = Some((front, None));
+                found = Some((decomposed, None));
                 break;
             }
             Err(why) => not_found = not_found.or(Some(why)),
@@ -136,15 +144,15 @@ fn find_and_explain(
     };
 
     let run = match found.filter(|_| !is_of_try) {
-        Some((front, Some(idx))) => {
-            return explain_obligation(front, idx, &solving, &request, args.format, style);
+        Some((decomposed, Some(idx))) => {
+            return explain_obligation(decomposed, idx, &solving, &request, args.format, style);
         }
-        Some((front, None)) => driver::prove(front, &Selection::default(), &solving)?,
+        Some((decomposed, None)) => driver::prove(decomposed, &Selection::default(), &solving)?,
         None => {
-            let loaded = engine::load::load_configured(file, &args.include, args.config.as_deref())?;
+            let loaded = project::load::load_configured(file, &args.include, args.config.as_deref())?;
             let judging = Judging { only: Some(Selection::new(&[glob_of(pattern)])?), ..Judging::default() };
             conjuncts::judge_with(
-                &engine::configuration::module_path(file),
+                &project::configuration::module_path(file),
                 &loaded,
                 &given,
                 judging,
@@ -153,9 +161,25 @@ fn find_and_explain(
             .run
         }
     };
-    let decomposition = run.front.decomposition.as_ref().context("the module has no obligations")?;
-    match find_obligation(&decomposition.tree, pattern) {
-        Ok(obligation_idx) => explain_in_run(&run, obligation_idx, &solving, &request, args.format, style),
+    let (decomposition, proof) =
+        run.decomposition.as_ref().zip(run.proof.as_ref()).context("the module has no obligations")?;
+    let (obligations, goals) = (&decomposition.tree.obligations, Vec::from_iter(run.kernel_goals()));
+    let ids: Vec<&str> = obligations.iter().map(|it| &*it.id).chain(goals.iter().map(|it| &*it.id)).collect();
+    match find_id(&ids, pattern).map(|position| (position, position.checked_sub(obligations.len()))) {
+        Ok((position, None)) => {
+            explain_in_run(&run, ObligationIdx::from_index(position), &solving, &request, args.format, style)
+        }
+        Ok((_, Some(goal))) => {
+            let is_proved = matches!(proof.verdicts.of_goal(goals[goal]), ObligationVerdict::Proved(_));
+            let status = if is_proved { ExitStatus::Proved } else { ExitStatus::Undecided };
+            output(
+                &run,
+                &kernel_goal::explain(&run, proof, goals[goal], &request),
+                status,
+                args.format,
+                style,
+            )
+        }
         Err(why) => {
             let mut text = render_not_found(pattern, file, &why);
             if run.proof.as_ref().is_some_and(|proof| proof.limit.is_some()) {
@@ -175,18 +199,19 @@ fn is_liveness_premise(decomposition: &Decomposition, id: &str) -> bool {
 
 /// Tries to prove an obligation, and renders its explanation.
 pub fn explain_obligation(
-    front: Front,
+    decomposed: Decomposed,
     obligation_idx: ObligationIdx,
-    solving: &attempt::Solving<'_>,
+    solving: &Solving<'_>,
     request: &Request,
     format: ExplanationFormat,
     style: Style,
 ) -> Result<Output> {
-    let id = front.decomposition.as_ref().map_or_default(|it| it.tree.obligations[obligation_idx].id.clone());
-    let run = driver::prove(front, &Selection::new(&[glob_of(&id)])?, solving)?;
+    let id =
+        decomposed.decomposition.as_ref().map_or_default(|it| it.tree.obligations[obligation_idx].id.clone());
+    let run = driver::prove(decomposed, &Selection::new(&[glob_of(&id)])?, solving)?;
 
     // The proof has numbered the obligations anew.
-    let mut all = run.front.decomposition.iter().flat_map(|it| it.tree.obligations.iter_enumerated());
+    let mut all = run.decomposition.iter().flat_map(|it| it.tree.obligations.iter_enumerated());
     let (obligation_idx, _) =
         all.find(|(_, it)| it.id == id).with_context(|| format!("the proof has no obligation `{id}`"))?;
     explain_in_run(&run, obligation_idx, solving, request, format, style)
@@ -196,12 +221,12 @@ pub fn explain_obligation(
 fn explain_in_run(
     run: &Run,
     obligation_idx: ObligationIdx,
-    solving: &attempt::Solving<'_>,
+    solving: &Solving<'_>,
     request: &Request,
     format: ExplanationFormat,
     style: Style,
 ) -> Result<Output> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else {
         bail!("the module has no obligations");
     };
     let attempt = attempt_obligation(run, proof, obligation_idx, solving)?;
@@ -209,16 +234,31 @@ fn explain_in_run(
         retry_without_each_hypothesis(decomposition, obligation_idx, &attempt, &proof.withdrawn, solving)?;
     let explanation =
         explain(run, obligation_idx, &attempt, &needed, request).context("the module was not decomposed")?;
-    Details::send(|| Details::of_explanation(run, &explanation));
-
-    let text = match format {
-        ExplanationFormat::Human => run.front.unnamed.describe(&explanation::render(&explanation, style)),
-        ExplanationFormat::Json => serde_json::to_string_pretty(&explanation)? + "\n",
-    };
     let kind = &decomposition.tree.obligations[obligation_idx].kind;
-    let internal = if proof.verdicts.internal.is_empty() { ExitStatus::Proved } else { ExitStatus::Internal };
-    let obligation_status = status(kind, &attempt, proof.verdicts.obligations.get(&obligation_idx));
-    Ok(Output { text, status: obligation_status.and(internal) })
+    output(
+        run,
+        &explanation,
+        status(kind, &attempt, proof.verdicts.obligations.get(&obligation_idx)),
+        format,
+        style,
+    )
+}
+
+/// Renders an explanation. An internal error of the run outweighs the status of its subject.
+fn output(
+    run: &Run,
+    explanation: &Explanation,
+    status: ExitStatus,
+    format: ExplanationFormat,
+    style: Style,
+) -> Result<Output> {
+    Details::send(|| Details::of_explanation(run, explanation));
+    let text = match format {
+        ExplanationFormat::Human => run.problem.unnamed.describe(&explanation::render(explanation, style)),
+        ExplanationFormat::Json => serde_json::to_string_pretty(explanation)? + "\n",
+    };
+    let has_error = run.proof.iter().any(|proof| !proof.verdicts.internal.is_empty());
+    Ok(Output { text, status: if has_error { status.and(ExitStatus::Internal) } else { status } })
 }
 
 /// Returns the proof attempt for the obligation. An obligation that belongs to no theorem is attempted
@@ -227,10 +267,10 @@ fn attempt_obligation(
     run: &Run,
     proof: &Proof,
     obligation_idx: ObligationIdx,
-    solving: &attempt::Solving<'_>,
+    solving: &Solving<'_>,
 ) -> Result<Attempt> {
     let mut attempts = proof.attempts.clone();
-    if let Some(decomposition) = &run.front.decomposition {
+    if let Some(decomposition) = &run.decomposition {
         let wanted = BTreeSet::from([obligation_idx]);
         let mut times = StageTimes::default();
         attempt(

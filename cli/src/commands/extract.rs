@@ -3,15 +3,16 @@
 use std::fmt::Write as _;
 
 use anyhow::{Result, bail};
+use audit::run::search_status;
 use describe::{line_without_kernel, module_diagnostics};
-use engine::driver::{self, search_status};
-use engine::event::Event;
-use engine::omissions::STALE_TRANSLATION;
-use engine::select::Selection;
+use engine::driver;
 use extract::{Extraction, MAIN_FILE, Options, Runtime, THEOREM_PREFIX};
+use problem::select::Selection;
 use project::files;
 use project::files::generated::{GeneratedFile, GeneratedFolder, Owner};
+use project::omissions::STALE_TRANSLATION;
 use report::text::{Printed, Style};
+use resources::event::Event;
 use verdict::exit::ExitStatus;
 
 use super::Output;
@@ -30,19 +31,21 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
     let options = Options { specification: args.spec.clone(), runtime };
     let only = Vec::from_iter(args.assume_theorems.then(|| format!("{THEOREM_PREFIX}*")));
     let wanted = args.input.wanted(&only);
-    let (front, extraction) = extract::extract(file, driver::load_main(file, &wanted)?, &options);
-    let Some(extraction) = extraction.filter(|_| !front.has_errors()) else {
-        let text = module_diagnostics(&front, &front.diagnostics, style);
+    let (decomposed, extraction) =
+        extract::extract(file, problem::source::load_main(file, &wanted)?, &options);
+    let problem = &decomposed.problem;
+    let Some(extraction) = extraction.filter(|_| !problem.has_errors()) else {
+        let text = module_diagnostics(problem, &problem.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     };
-    super::warn_of_ignored_code(&front.diagnostics)?;
+    super::warn_of_ignored_code(&problem.diagnostics)?;
     // A file in the way is reported before the proof, which may take minutes.
     let files = crate_files(&extraction);
     GeneratedFolder::open(&args.out, "extract")?.check(&files)?;
 
     let mut text = extraction.summary.clone();
     let n_theorems = extraction.n_theorems();
-    if let Some(stale) = front.diagnostics.iter().find(|it| it.code == STALE_TRANSLATION) {
+    if let Some(stale) = problem.diagnostics.iter().find(|it| it.code == STALE_TRANSLATION) {
         return Ok(Output {
             text: format!("NOT EXTRACTED: {}\n", stale.message),
             status: ExitStatus::Undecided,
@@ -55,8 +58,11 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         let on_event = |event: Event<'_>| watcher.on_event(event);
         // The extracted code evaluates every term, so the proof must show that they are defined.
         let stop = supervisor.next_file_stop();
-        let run =
-            driver::prove(front, &Selection::new(&only)?, &session.solving(&stop, &on_event).sorted_only())?;
+        let run = driver::prove(
+            decomposed,
+            &Selection::new(&only)?,
+            &session.solving(&stop, &on_event).sorted_only(),
+        )?;
         if let Some(cache) = session.cache() {
             cache.finish_run();
         }
@@ -68,7 +74,7 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
                 let request = report_request(&wanted, &args.solving.options(), false);
                 text += &report::text::render(&describe::judge(&run, &request), &Printed::default(), style);
             }
-            text += &module_diagnostics(&run.front, &errors, style);
+            text += &module_diagnostics(&run.problem, &errors, style);
             let status = if status == ExitStatus::Proved { ExitStatus::Undecided } else { status };
             return Ok(Output { text: text + "NOT EXTRACTED: some theorem is not proved\n", status });
         }

@@ -4,11 +4,11 @@
 use std::io::{self, Write as _};
 
 use anyhow::Result;
+use audit::run::{Run, search_status};
 use describe::graph::{Drawing, Graphs, Matrices, arcs, dot, grid, json, layered, svg};
 use describe::module_diagnostics;
 use describe::picture::graphs::{self, conjunct_graphs};
 use describe::picture::matrix::{Matrix, matrices};
-use engine::driver::{Run, search_status};
 use report::text::Style;
 use verdict::exit::ExitStatus;
 use verdict::gate::Demand;
@@ -23,7 +23,8 @@ pub fn run(args: &Graph, style: Style, supervisor: &Supervisor) -> Result<Output
     let wanted = args.input.wanted(&args.solving.only);
     let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, Demand::Waived, supervisor)?;
     for run in &runs {
-        io::stderr().write_all(module_diagnostics(&run.front, &run.front.diagnostics, style).as_bytes())?;
+        io::stderr()
+            .write_all(module_diagnostics(&run.problem, &run.problem.diagnostics, style).as_bytes())?;
     }
     let text = match args.of {
         GraphOf::Proof => {
@@ -58,7 +59,7 @@ fn has_nothing_to_draw(of: GraphOf, run: &Run) -> bool {
 }
 
 fn file_and_module(run: &Run) -> (String, &str) {
-    (run.front.file.display().to_string(), &run.front.ast.name.text)
+    (run.problem.file.display().to_string(), &run.problem.ast.name.text)
 }
 
 /// A kind of graph, with the functions that extract and draw it.
@@ -101,7 +102,7 @@ fn render_matrices(runs: &[Run], format: GraphFormat) -> Result<String> {
     let all = || {
         runs.iter()
             .zip(&found)
-            .flat_map(|(run, of_run)| of_run.iter().map(|it| (run.front.unnamed.describe(&it.theorem), it)))
+            .flat_map(|(run, of_run)| of_run.iter().map(|it| (run.problem.unnamed.describe(&it.theorem), it)))
     };
     Ok(match format {
         GraphFormat::Svg => svg(&all().map(|(title, it)| grid::draw(title, it)).collect::<Vec<_>>()),

@@ -8,13 +8,15 @@ use std::time::Duration;
 
 use annotate::InferenceOutcome;
 use anyhow::Result;
+use audit::run::Run;
 use describe::infer::{InferenceReport, render_json, render_short, render_text, status};
 use describe::{Request, module_diagnostics};
-use engine::driver::{self, Run, Until};
-use engine::event::Event;
-use engine::options::{Options, ProofRequest};
+use engine::driver;
+use engine::options::Options;
 use engine::session::Session;
+use problem::source::ProofRequest;
 use report::text::Style;
+use resources::event::Event;
 use verdict::Policy;
 use verdict::exit::ExitStatus;
 
@@ -32,14 +34,14 @@ const MEMORY_MB: u32 = 4096;
 pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let (include, invariants, config) = (args.include.clone(), args.invariants.clone(), args.config.clone());
     let wanted = ProofRequest { include, invariants, config, ..ProofRequest::default() };
-    let front = driver::read_main(&args.file, &wanted, Until::Typed)?;
+    let mut problem = problem::source::read_main(&args.file, &wanted)?;
 
-    super::note_ignored_modules(&args.file, &front.sources, &front.ast)?;
-    if front.has_errors() && front.model.is_none() {
-        let text = module_diagnostics(&front, &front.diagnostics, style);
+    super::note_ignored_modules(&args.file, &problem.sources, &problem.ast)?;
+    if problem.has_errors() && problem.model.is_none() {
+        let text = module_diagnostics(&problem, &problem.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     }
-    super::warn_of_ignored_code(&front.diagnostics)?;
+    super::warn_of_ignored_code(&problem.diagnostics)?;
     supervisor.handle_interrupts()?;
     let options = Options { jobs: args.jobs, ..Options::default() };
     // The search enforces its own time limit; work that overruns it by far is abandoned.
@@ -63,15 +65,16 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         seed: args.seed,
     };
     let solving = session.solving(&supervisor.stop, &on_event);
-    let checked = driver::check_model(front, &solving);
-    if checked.front.typed.is_none()
+    let model = driver::check_model(&mut problem, &solving);
+    let checked = Run::unproved(problem, model);
+    if checked.problem.typed.is_none()
         || checked.model.as_ref().is_some_and(|it| it.is_violated() || it.status == ExitStatus::Internal)
     {
         watcher.finish();
         return report_model(args, &checked, style);
     }
-    let front = checked.front;
-    let mut answer = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
+    let problem = checked.problem;
+    let mut answer = annotate::infer(&problem, &solving, search, &|phase| watcher.start_phase(phase))?;
     let policy = Policy { kernel: args.waiver.demand(), ..Policy::default() };
     if let Some(run) = answer.proof_run_mut() {
         engine::confirm::confirm(run, policy.kernel, &solving)?;
@@ -86,10 +89,10 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         InferenceOutcome::Partial(_) => answer.lemmas.as_ref().filter(|_| args.partial),
         InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Violation(_) => None,
     };
-    let original = &front.sources.files[front.ast.span.file].text;
+    let original = &problem.sources.files[problem.ast.span.file].text;
     let edited = change.filter(|_| args.write).map(|change| change.apply(original));
-    let (backup, saved) = emit::save_module(&front, edited.as_deref());
-    let file = front.file.display().to_string();
+    let (backup, saved) = emit::save_module(&problem, edited.as_deref());
+    let file = problem.file.display().to_string();
     let inference = InferenceReport {
         file: &file,
         answer: &answer,
@@ -97,9 +100,9 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         written: backup.as_deref(),
     };
     let text = match args.format {
-        Format::Human => front.unnamed.describe(&render_text(inference, style)),
-        Format::Short => front.unnamed.describe(&render_short(inference)),
-        Format::Json => render_json(inference, &front)?,
+        Format::Human => problem.unnamed.describe(&render_text(inference, style)),
+        Format::Short => problem.unnamed.describe(&render_short(inference)),
+        Format::Json => render_json(inference, &problem)?,
     };
     Ok(Output { text, status: status(inference).and(saved) })
 }
@@ -112,7 +115,7 @@ fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
         Format::Human => render(describe::OutputFormat::Human)?,
         Format::Short => render(describe::OutputFormat::Short)?,
         Format::Json => {
-            describe::infer::render_model_check_json(&run.front.file.display().to_string(), run, &verdict)?
+            describe::infer::render_model_check_json(&run.problem.file.display().to_string(), run, &verdict)?
         }
     };
     Ok(Output { text, status: verdict.status() })

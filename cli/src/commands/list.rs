@@ -4,11 +4,13 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
+use audit::run::Run;
 use describe::module_diagnostics;
-use engine::driver::{self, Until};
+use describe::record::obligations::kind_of;
 use engine::options::Options;
-use engine::select::Selection;
+use problem::select::Selection;
 use report::text::Style;
+use sorted_prover::decomposed::{PLAIN, decompose};
 use vcgen::print;
 use verdict::exit::ExitStatus;
 use verdict::gate::Demand;
@@ -18,28 +20,41 @@ use super::prove::prove_cached;
 use crate::args::List;
 use crate::supervisor::Supervisor;
 
-/// Lists each file's obligations in the order of its proof tree, vacuity checks last.
+/// Lists each file's obligations (first the kernel's goals) in the order of its proof tree, vacuity checks last.
 pub fn run(args: &List, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.only)?;
     let mut text = String::new();
     let mut status = ExitStatus::Proved;
     let mut n_listed = 0;
-    let mut fronts = Vec::new();
     let wanted = args.input.wanted(&[]);
+    let mut runs = Vec::new();
     if args.proof {
-        let runs = prove_cached(&wanted, &Options::default(), &args.caching, Demand::Waived, supervisor)?;
-        fronts.extend(runs.into_iter().map(|run| run.front));
+        runs = prove_cached(&wanted, &Options::default(), &args.caching, Demand::Waived, supervisor)?;
     } else {
         for file in &args.input.files {
-            fronts.extend(driver::read_all(file, &wanted, Until::Obligations)?);
+            let all = problem::source::read_all(file, &wanted)?
+                .into_iter()
+                .map(|problem| decompose(problem, PLAIN));
+            runs.extend(
+                all.map(|it| Run { decomposition: it.decomposition, ..Run::unproved(it.problem, None) }),
+            );
         }
     }
-    for front in &fronts {
-        text.push_str(&module_diagnostics(front, &front.diagnostics, style));
-        let Some(decomposition) = &front.decomposition else {
+
+    for run in &runs {
+        let problem = &run.problem;
+        text.push_str(&module_diagnostics(problem, &problem.diagnostics, style));
+        let Some(decomposition) = &run.decomposition else {
             status = status.and(ExitStatus::Usage);
             continue;
         };
+        for goal in
+            run.kernel_goals().filter(|goal| selection.selects(&goal.id, Some(run.name(goal.theorem))))
+        {
+            let [title, ..] = kind_of(&goal.goal.kind).descriptions();
+            let _ = writeln!(text, "{}  kernel  {title}", goal.id);
+            n_listed += 1;
+        }
         for obligation_idx in super::show::selected_obligations(decomposition, &selection) {
             let obligation = &decomposition.tree.obligations[obligation_idx];
             let [title, ..] = obligation.kind.descriptions();

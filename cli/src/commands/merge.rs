@@ -4,14 +4,14 @@
 use std::io::{self, Write as _};
 
 use anyhow::Result;
+use audit::run::Run;
+use cache::Cache;
 use describe::Request;
-use engine::cache::Cache;
-use engine::driver::Run;
-use engine::omissions::MISSING_SHARDS;
 use engine::saved::{MergedRuns, SavedRun, merge_runs};
-use engine::shard::Shards;
-use engine::written::StepOptions;
 use lang::diag::Diagnostic;
+use problem::shard::Shards;
+use problem::written::StepOptions;
+use project::omissions::MISSING_SHARDS;
 use report::text::Style;
 use verdict::wording::counted;
 
@@ -68,10 +68,11 @@ fn report_missing_shards(run: &mut Run, shards: &Shards) {
     let missing: Vec<String> =
         (1..=shards.count).filter(|index| !shards.indices.contains(index)).map(|it| it.to_string()).collect();
     let message = format!("shards are missing (of {}): {}", shards.count, missing.join(", "));
-    let obligations = run.front.decomposition.as_ref().map_or_default(|it| shards.excluded_ids(&it.tree));
+    let obligations =
+        run.decomposition.as_ref().map_or_default(|it| sorted_prover::shards::ids(shards, &it.tree, false));
     let mut note = counted(obligations.len(), "missing obligation");
     note.extend(obligations.iter().flat_map(|id| ["\n    ", id]));
 
-    let warning = Diagnostic::error(MISSING_SHARDS, message, run.front.ast.name.span, "proved in part");
-    run.front.diagnostics.push(warning.warning().note(note).help("pass the saved file of every shard"));
+    let warning = Diagnostic::error(MISSING_SHARDS, message, run.problem.ast.name.span, "proved in part");
+    run.problem.diagnostics.push(warning.warning().note(note).help("pass the saved file of every shard"));
 }

@@ -32,15 +32,15 @@ use budget::stop::Reason;
 use checker::{
     Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Stepping, Traversal, Walks,
 };
-use engine::configuration::module_path;
-use engine::load::{LoadedModule, load_configured, sibling_module_names};
-use engine::omissions;
-use engine::written::one_file::inner_theorem_errors;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::{SourceMap, Span};
+use project::configuration::module_path;
+use project::load::{LoadedModule, load_configured, sibling_module_names};
+use project::omissions;
 use refute::UnrollResult;
 use report::diagnostics::render_diagnostics;
 use report::text::Style;
+use untyped_prover::written::one_file::inner_theorem_errors;
 use verdict::exit::ExitStatus;
 
 pub(super) use self::configured::constant_binding;

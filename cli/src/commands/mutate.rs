@@ -6,14 +6,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context, Error, Result};
+use audit::run::search_status;
 use budget::stop::Reason;
 use describe::line_without_kernel;
 use describe::mutate::{self, MutationResults};
-use engine::driver::search_status;
-use engine::event::unwatched;
 use engine::options::Options;
-use engine::select::Selection;
+use problem::select::Selection;
 use report::text::Style;
+use resources::event::unwatched;
 use studies::mutate::Mutant;
 use studies::mutate::record::{MutationLog, RecordedOutcomes, key};
 use studies::mutate::run::{
@@ -39,9 +39,9 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
     let log = Mutex::new(log);
     let mut subjects: Vec<MutationTarget> = Vec::new();
     for file in &args.input.files {
-        let loaded = engine::driver::load_main(file, &args.input.wanted(&[]))?;
-        super::warn_of_ignored_code(&loaded.diagnostics)?;
-        super::note_ignored_modules(file, &loaded.sources, &loaded.root)?;
+        let loaded = problem::source::load_main(file, &args.input.wanted(&[]))?;
+        super::warn_of_ignored_code(&loaded.module.diagnostics)?;
+        super::note_ignored_modules(file, &loaded.module.sources, &loaded.module.root)?;
         subjects.push(prepare_target(file, loaded, &judging)?);
     }
     let mut status = ExitStatus::Proved;
@@ -80,7 +80,7 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
                     Format::Human => mutate::render_text(outcome, style.detail),
                     Format::Short | Format::Json => mutate::render_short(outcome),
                 };
-                text.push_str(&outcome.subject.run.front.unnamed.describe(&report));
+                text.push_str(&outcome.subject.run.problem.unnamed.describe(&report));
             }
         }
     }
@@ -114,10 +114,10 @@ fn render_unproved(subject: &MutationTarget, args: &Mutate, style: Style) -> Str
     let run = &subject.run;
     let mut out = String::new();
     if style.detail > 0 {
-        out.push_str(&describe::module_diagnostics(&run.front, &run.front.diagnostics, style));
+        out.push_str(&describe::module_diagnostics(&run.problem, &run.problem.diagnostics, style));
     }
     let conclusion = line_without_kernel(run);
-    let _ = writeln!(out, "{}: {conclusion}", run.front.file.display());
+    let _ = writeln!(out, "{}: {conclusion}", run.problem.file.display());
     if run.proof.is_some() {
         let _ = writeln!(
             out,
@@ -137,7 +137,7 @@ fn check_mutants(
     log: &Mutex<Option<MutationLog>>,
     progress: ProgressForm,
 ) -> Result<Vec<Option<MutantResult>>> {
-    let sources = &subject.run.front.sources;
+    let sources = &subject.run.problem.sources;
     let keys: Vec<String> = mutants.iter().map(|mutant| key(sources, mutant, judging)).collect();
     let mut judged: Vec<Option<MutantResult>> = keys.iter().map(|key| known.look_up(key).cloned()).collect();
     let open: Vec<usize> = (0..mutants.len()).filter(|idx| judged[*idx].is_none()).collect();

@@ -3,15 +3,16 @@
 use std::path::Path;
 
 use anyhow::Result;
+use cache::Cache;
 use describe::module_diagnostics;
-use engine::cache::Cache;
-use engine::configuration::module_path;
 use engine::conjuncts::judge;
 use engine::conjuncts::skeleton::OpenStep;
-use engine::event::unwatched;
-use engine::load::load_configured;
-use engine::options::{Options, ProofRequest};
+use engine::options::Options;
+use problem::source::ProofRequest;
+use project::configuration::module_path;
+use project::load::load_configured;
 use report::text::Style;
+use resources::event::unwatched;
 use verdict::exit::ExitStatus;
 
 use super::Output;
@@ -55,9 +56,9 @@ pub(super) fn explain(
         let loaded = load_configured(file, &args.include, args.config.as_deref())?;
         let solving = session.solving(&supervisor.stop, &unwatched);
         let judgment = judge(&module_path(file), &loaded, &conjuncts, &solving)?;
-        let front = &judgment.run.front;
-        if front.has_errors() {
-            let text = module_diagnostics(front, &front.diagnostics, style);
+        let problem = &judgment.run.problem;
+        if problem.has_errors() {
+            let text = module_diagnostics(problem, &problem.diagnostics, style);
             return Ok(Output { text, status: ExitStatus::Usage });
         }
         judgment.open_steps()

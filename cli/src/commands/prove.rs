@@ -9,24 +9,30 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use audit::recheck::recheck;
+use audit::run::{Run, search_status};
+use cache::Cache;
 use describe::findings::obligation_counterexample;
 use describe::{Request, judge_all};
-use engine::attempt::{self, Solving};
-use engine::cache::Cache;
-use engine::configuration::ApalacheOptions;
 use engine::confirm::confirm;
-use engine::driver::{self, Run, Until, search_status};
-use engine::event::{EarlyCounterexample, Event};
-use engine::options::{Options, ProofRequest};
-use engine::recheck::recheck;
+use engine::driver;
+use engine::options::Options;
 use engine::saved::{RunParameters, SavedProof, SavedRun};
-use engine::select::Selection;
 use engine::session::Session;
-use engine::shard::{Shard, Shards};
-use engine::written::{FAILURE_CODES, StepOptions};
+use problem::select::Selection;
+use problem::shard::{Shard, Shards};
+use problem::source::ProofRequest;
+use problem::written::StepOptions;
+use project::configuration::ApalacheOptions;
 use project::files;
 use report::json;
 use report::text::Style;
+use resources::Resources;
+use resources::event::Event;
+use sorted_prover::decomposed::{PLAIN, RECHECKS};
+use sorted_prover::evidence::EarlyCounterexample;
+use sorted_prover::solving::Solving;
+use untyped_prover::written::FAILURE_CODES;
 use verdict::exit::ExitStatus;
 use verdict::gate::Demand;
 use verdict::{Policy, Verdict};
@@ -174,9 +180,9 @@ fn write_bundle(bug_dir: &Path, run: &Run, verdict: &Verdict, request: &Request)
 /// Writes the counterexamples of a run as traces in the ITF format, one file for each obligation.
 fn write_counterexamples(folder: &Path, run: &Run) -> Result<()> {
     if let Some(itf) = run.model.as_ref().and_then(|outcome| outcome.check.itf.as_ref()) {
-        write_trace(folder, &run.front.ast.name.text, itf)?;
+        write_trace(folder, &run.problem.ast.name.text, itf)?;
     }
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return Ok(()) };
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else { return Ok(()) };
     for (obligation_idx, verdict) in &proof.verdicts.obligations {
         let Some(found) = obligation_counterexample(run, decomposition, *obligation_idx, verdict) else {
             continue;
@@ -188,7 +194,7 @@ fn write_counterexamples(folder: &Path, run: &Run) -> Result<()> {
 }
 
 fn write_trace(folder: &Path, name: &str, itf: &serde_json::Value) -> Result<()> {
-    let path = folder.join(attempt::file_name(name)).with_extension("itf.json");
+    let path = folder.join(resources::query_file_name(name)).with_extension("itf.json");
     let text = serde_json::to_string_pretty(itf)? + "\n";
     files::write(&path, text)
 }
@@ -279,7 +285,7 @@ pub fn prove_files(
     let ProveSettings {
         shards, is_rechecked, is_unconfigured, apalache, proofs, stream, steps, known, ..
     } = settings;
-    let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
+    let extras = if *is_rechecked { RECHECKS } else { PLAIN };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
     let mut watcher = ProgressWatcher::new(supervisor);
@@ -300,26 +306,29 @@ pub fn prove_files(
         };
         let n_earlier = known.len();
         known.begin_reading(file);
-        let fronts = if *is_unconfigured {
-            driver::read_unconfigured(file, wanted, Until::Typed)?
+        let problems = if *is_unconfigured {
+            problem::source::read_unconfigured(file, wanted)?
         } else {
-            driver::read_all_with(file, wanted, apalache, Until::Typed)?
+            problem::source::read_all_with(file, wanted, apalache)?
         };
-        for front in fronts {
+        for mut problem in problems {
             // The proof may be slow, so the result of the model check is printed first.
-            let Run { mut front, model, .. } = driver::check_model(front, &solving);
+            let model = driver::check_model(&mut problem, &solving);
             if let Some((stream, outcome)) = stream.zip(model.as_ref()) {
-                stream.print_model(&front, outcome, &watcher);
+                stream.print_model(&problem, outcome, &watcher);
             }
-            known.begin(Run { front: front.without_obligations(), proof: None, model });
+            known.begin(Run::unproved(problem.afresh(), model));
             // After an interrupt, the remaining files get no obligations and are reported as not tried.
-            let saved = proofs.iter().find(|it| it.file == front.file && it.module == front.ast.name.text);
-            (front.extras, front.stored) = (until.extras(), saved.map(|it| it.proof.clone()));
+            let saved =
+                proofs.iter().find(|it| it.file == problem.file && it.module == problem.ast.name.text);
+            let stored = saved.map(|it| it.proof.clone());
 
-            let unnamed = front.unnamed.clone();
+            let unnamed = problem.unnamed.clone();
             let on_proof = |theorem: &str| watcher.show_proof(&unnamed.describe(theorem));
-            let shown = Solving { on_proof: &on_proof, ..solving };
-            let mut run = driver::prove_with_premises(front, &selection, &shown)?;
+            let shown =
+                Solving { resources: Resources { on_proof: &on_proof, ..solving.resources }, ..solving };
+            let request = driver::Request { stored, ..driver::Request::new(problem, extras) };
+            let mut run = driver::prove_with_premises(request, &selection, &shown)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;
             }

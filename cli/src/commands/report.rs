@@ -1,13 +1,13 @@
 //! `paxprove report`: proves modules and writes an HTML report.
 
 use std::fmt::Write as _;
-use verdict::Policy;
 
 use anyhow::{Result, bail};
 use describe::graph::state::{DrawError, operator};
 use describe::{Request, html};
 use project::files;
 use report::text::Style;
+use verdict::Policy;
 
 use super::Output;
 use super::prove::{prove_cached, report_request};
@@ -19,7 +19,7 @@ pub fn run(args: &Report, style: Style, supervisor: &Supervisor) -> Result<Outpu
     let wanted = args.input.wanted(&args.solving.only);
     let kernel = args.waiver.demand();
     let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, kernel, supervisor)?;
-    let mut modules = runs.iter().filter_map(|run| run.front.typed.as_ref());
+    let mut modules = runs.iter().filter_map(|run| run.problem.typed.as_ref());
     if let Some(name) = &args.draw
         && !modules.any(|module| operator(module, name).is_ok())
     {

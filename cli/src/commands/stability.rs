@@ -3,13 +3,15 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context, Result};
+use audit::run::{Run, search_status};
 use describe::{line_without_kernel, module_diagnostics};
-use engine::driver::{self, Run, Until, search_status};
-use engine::event::Event;
-use engine::select::Selection;
+use engine::driver;
+use problem::select::Selection;
 use report::text::Style;
+use resources::event::Event;
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted_prover::decomposed::{PLAIN, decompose_selected};
 use studies::stability::{Stability, stability};
 use verdict::exit::ExitStatus;
 use verdict::wording::counted;
@@ -35,8 +37,8 @@ pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output>
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
-        for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
-            let run = driver::prove_for_study(front, &selection, &solving)?;
+        for decomposed in decompose_selected(problem::source::read_all(file, wanted)?, &selection, PLAIN) {
+            let run = driver::prove_for_study(decomposed, &selection, &solving)?;
             let trials = stability(&run, args.seeds, &solving);
             modules.push(ModuleTrials { status: status(&run, trials.as_deref()), run, trials });
         }
@@ -66,8 +68,8 @@ fn status(run: &Run, trials: Option<&[Stability]>) -> ExitStatus {
 }
 
 fn render_text(module: &ModuleTrials, style: Style) -> String {
-    let mut out = module_diagnostics(&module.run.front, &module.run.front.diagnostics, style);
-    let _ = writeln!(out, "{}: {}", module.run.front.file.display(), line_without_kernel(&module.run));
+    let mut out = module_diagnostics(&module.run.problem, &module.run.problem.diagnostics, style);
+    let _ = writeln!(out, "{}: {}", module.run.problem.file.display(), line_without_kernel(&module.run));
     let Some(trials) = &module.trials else {
         out.push_str("STOPPED: the trials were not finished\n");
         return out;
@@ -160,7 +162,7 @@ fn render_json(modules: &[ModuleTrials], seeds: u32, status: ExitStatus) -> Resu
     let modules = modules
         .iter()
         .map(|module| Module {
-            file: module.run.front.file.display().to_string(),
+            file: module.run.problem.file.display().to_string(),
             exit_code: module.status.code(),
             complete: module.trials.is_some(),
             conditions: module

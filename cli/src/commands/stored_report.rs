@@ -4,15 +4,15 @@
 
 use std::io::{self, Write as _};
 
-use engine::cache::Cache;
-use engine::cache::entry::is_deterministic;
-use engine::driver::{self, Run};
-use engine::load;
-use engine::options::ProofRequest;
-use engine::saved::hash_sources;
-use engine::statuses::ObligationVerdict;
+use audit::run::Run;
+use audit::statuses::ObligationVerdict;
+use cache::Cache;
+use cache::entry::is_deterministic;
+use problem::source::ProofRequest;
+use project::load;
 use project::module_environment::hash_environment;
 use project::module_files::{FileReads, ReadRecording};
+use project::texts::hash_sources;
 use report::text::Style;
 use serde::{Deserialize, Serialize};
 use verdict::exit::ExitStatus;
@@ -66,7 +66,7 @@ impl StoredReport {
     }
 
     fn proofs(&self, cache: &Cache) -> Vec<Option<String>> {
-        self.wanted.files.iter().map(|file| driver::last_proof_digest(cache, file)).collect()
+        self.wanted.files.iter().map(|file| engine::cached_proof::last_proof_digest(cache, file)).collect()
     }
 
     /// The stored output, if there is one.
@@ -125,7 +125,7 @@ fn entry_name(wanted: &ProofRequest, arguments: &str) -> Option<String> {
 
     for file in &wanted.files {
         let modules = load::load_all(file, &wanted.include).ok()?;
-        for loaded in modules.iter().chain([&driver::load_main(file, wanted).ok()?]) {
+        for loaded in modules.iter().chain([&problem::source::load_main(file, wanted).ok()?.module]) {
             name.push_str(&hash_sources(&loaded.sources));
             name.push_str(&hash_environment(loaded.sources.files.iter().map(|file| &*file.text)));
             // Some diagnostics are about the files beside a module.

@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::Result;
+use audit::run::{Proof, Run, needed, search_status};
 use describe::{line_without_kernel, module_diagnostics};
-use engine::attempt::{Attempt, Finding};
-use engine::driver::{Proof, Run, needed, search_status};
 use lang::ast::{Module, UnitKind};
 use lang::ids::{Id, IdVec};
 use report::text::{Printed, Style};
+use sorted_prover::attempt::{Attempt, Finding};
 use studies::size::size;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
@@ -61,17 +61,17 @@ pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output
     let mut text = String::new();
     let mut columns: Vec<(String, Vec<String>)> = Vec::new();
     for run in &runs {
-        let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
-            text.push_str(&module_diagnostics(&run.front, &run.front.diagnostics, style));
+        let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
+            text.push_str(&module_diagnostics(&run.problem, &run.problem.diagnostics, style));
             continue;
         };
-        super::warn_of_ignored_code(&run.front.diagnostics)?;
+        super::warn_of_ignored_code(&run.problem.diagnostics)?;
         if style.detail > 1 {
             let verdict = describe::judge(run, &report_request(&wanted, &options, true));
             text += &report::text::render_results(&verdict, &Printed::default(), style);
         }
 
-        let name = stem(&run.front.file);
+        let name = stem(&run.problem.file);
         columns.push((name.clone(), measured_column(run, proof, decomposition)));
         if let Some((_, by, figures)) = PUBLISHED.iter().find(|(file, _, _)| *file == name) {
             columns.push((format!("{by}, published"), published_column(figures)));
@@ -81,7 +81,7 @@ pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output
         text.push_str(&render(&columns));
     }
     for run in &runs {
-        let _ = writeln!(text, "{}: {}", run.front.file.display(), line_without_kernel(run));
+        let _ = writeln!(text, "{}: {}", run.problem.file.display(), line_without_kernel(run));
     }
     Ok(Output { text, status })
 }
@@ -99,7 +99,7 @@ fn stem(file: &Path) -> String {
 
 fn measured_column(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Vec<String> {
     let tree = &decomposition.tree;
-    let size = size(&run.front);
+    let size = size(&run.problem);
     let set_inductions = tree.theorems.iter().zip(&proof.verdicts.theorems).filter(|(plan, verdict)| {
         verdict.alternative.is_some_and(|idx| plan.alternatives[idx].name.contains("set induction"))
     });
@@ -110,7 +110,7 @@ fn measured_column(run: &Run, proof: &Proof, decomposition: &Decomposition) -> V
         size.proof,
         levels(&tree.nodes),
         tree.nodes.iter().map(|node| node.children.len()).max().unwrap_or(0),
-        n_lemmas(&run.front.ast),
+        n_lemmas(&run.problem.ast),
         uses.iter().filter(|uses| **uses > 0).count(),
         uses.iter().sum(),
         set_inductions.count(),
@@ -118,8 +118,8 @@ fn measured_column(run: &Run, proof: &Proof, decomposition: &Decomposition) -> V
     let mut figures: Vec<String> = counts.iter().map(usize::to_string).collect();
     // The solver refutes the negation of every goal, so proofs by contradiction cannot be counted.
     figures.push("-".to_owned());
-    figures.push(needed(proof).len().to_string());
-    figures.push(format!("{:.2}", run.front.times.total().as_secs_f64()));
+    figures.push((needed(proof).len() + run.kernel_goals().count()).to_string());
+    figures.push(format!("{:.2}", run.problem.times.total().as_secs_f64()));
     figures
 }
 

@@ -12,15 +12,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use anyhow::Result;
-use engine::driver::{self, Until};
-use engine::event::unwatched;
-use engine::load;
-use engine::written::StepOptions;
-use engine::written::one_file::FileProofs;
+use engine::single_steps::SortedOpinion;
 use lang::diag::Severity;
+use problem::written::StepOptions;
+use project::load;
 use project::texts::{SearchPath, SourceProvider, Text};
+use resources::event::unwatched;
+use untyped_prover::written::one_file::FileProofs;
 use verdict::exit::ExitStatus;
-use verdict::times::StageTimes;
 
 use self::arguments::Arguments;
 use self::messages::Messages;
@@ -110,8 +109,8 @@ fn check_files(arguments: &Arguments, supervisor: &Supervisor) -> Result<Outcome
     for file in &arguments.files {
         let stop = supervisor.next_file_stop();
         let steps = StepOptions { is_required: true, is_uncached: false };
-        let solving = engine::attempt::Solving { steps, ..session.solving(&stop, &unwatched) };
-        worst = worst.max(check_file(&engine::configuration::module_path(file), arguments, &solving)?);
+        let solving = sorted_prover::solving::Solving { steps, ..session.solving(&stop, &unwatched) };
+        worst = worst.max(check_file(&project::configuration::module_path(file), arguments, &solving)?);
     }
     if let Some(cache) = session.cache() {
         cache.finish_run();
@@ -119,17 +118,21 @@ fn check_files(arguments: &Arguments, supervisor: &Supervisor) -> Result<Outcome
     Ok(if supervisor.has_stopped() { Outcome::Error } else { worst })
 }
 
-fn check_file(file: &Path, arguments: &Arguments, solving: &engine::attempt::Solving<'_>) -> Result<Outcome> {
+fn check_file(
+    file: &Path,
+    arguments: &Arguments,
+    solving: &sorted_prover::solving::Solving<'_>,
+) -> Result<Outcome> {
     let first = SearchPath([&[PathBuf::new()], &arguments.include[..]].concat());
     let loaded = load::load_with(file, &Lookup { first, last: load::search_path(file, &[]) });
     let errors: Vec<_> =
         loaded.diagnostics.iter().filter(|found| found.severity == Severity::Error).cloned().collect();
 
     // A module need not have sorts here, so the other errors of the front end do not count.
-    let front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
-    let messages = Messages { front: &front, is_toolbox: arguments.is_toolbox() };
+    let problem = problem::pose(file, loaded);
+    let messages = Messages { problem: &problem, is_toolbox: arguments.is_toolbox() };
     let proofs =
-        match if errors.is_empty() { FileProofs::new(&front, &arguments.lines()) } else { Err(errors) } {
+        match if errors.is_empty() { FileProofs::new(&problem, &arguments.lines()) } else { Err(errors) } {
             Ok(proofs) => proofs,
             Err(errors) => {
                 messages.errors(&errors);
@@ -154,7 +157,7 @@ fn check_file(file: &Path, arguments: &Arguments, solving: &engine::attempt::Sol
         return Ok(outcome);
     }
 
-    let results = proofs.check(solving)?;
+    let results = proofs.check(&SortedOpinion(*solving).checking())?;
     messages.results(&obligations, &results, arguments.strict);
     if results.assumed.iter().any(|theorem| theorem.lacks_proof) {
         outcome = outcome.max(Outcome::Incomplete);

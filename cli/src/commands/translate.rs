@@ -4,10 +4,10 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
-use engine::configuration::module_path;
 use lang::diag::{Code, Diagnostic};
 use lang::pluscal::{self, Options};
 use lang::source::{FileId, SourceMap};
+use project::configuration::module_path;
 use project::files::SourceEdit;
 use report::diagnostics::render_diagnostics;
 use report::text::Style;

@@ -3,10 +3,11 @@
 
 use anyhow::{Context, Result};
 use describe::vacuity::{VacuityRun, json, render_short, render_text};
-use engine::driver::{self, Until};
-use engine::event::Event;
-use engine::select::Selection;
+use engine::driver;
+use problem::select::Selection;
 use report::text::Style;
+use resources::event::Event;
+use sorted_prover::decomposed::{PLAIN, decompose_selected};
 use studies::vacuity;
 use verdict::exit::ExitStatus;
 
@@ -27,8 +28,8 @@ pub fn run(args: &Vacuity, style: Style, supervisor: &Supervisor) -> Result<Outp
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
-        for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
-            let run = driver::prove_for_study(front, &selection, &solving)?;
+        for decomposed in decompose_selected(problem::source::read_all(file, wanted)?, &selection, PLAIN) {
+            let run = driver::prove_for_study(decomposed, &selection, &solving)?;
             let rows = vacuity::check_vacuity(&run, &selection, &solving);
             modules.push(VacuityRun { run, rows });
         }

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use engine::configuration::module_path;
 use lang::config;
 use lang::pluscal::{self, Fairness, Options};
 use lang::source::SourceMap;
+use project::configuration::module_path;
 use project::files::{self, SourceEdit};
 
 use super::jvm_options::JvmOptions;

@@ -4,12 +4,12 @@ use std::path::Path;
 
 use anyhow::{Result, bail, ensure};
 use checker::Location;
-use engine::configuration::module_path;
-use engine::load::{LoadedModule, load_with};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::pluscal;
 use lang::resolve::{self, Purpose};
 use lang::source::{FileId, SourceMap, Span};
+use project::configuration::module_path;
+use project::load::{LoadedModule, load_with};
 
 use super::jvm_options::JvmOptions;
 use super::module_search::ModuleSearch;
@@ -124,7 +124,7 @@ pub(crate) fn report(loaded: &LoadedModule, semantic_errors: &[Diagnostic]) {
 /// SANY's warning for a stale translation. By its wording, an editor asks before it replaces an edited one.
 fn divergence(loaded: &LoadedModule, file: FileId, module: &str) -> Option<(Span, String)> {
     let is_stale = |it: &&Diagnostic| {
-        [engine::omissions::STALE_TRANSLATION, Code("checksum-mismatch")].contains(&it.code)
+        [project::omissions::STALE_TRANSLATION, Code("checksum-mismatch")].contains(&it.code)
             && it.primary.span.file == file
     };
     let warnings: Vec<&Diagnostic> = loaded.diagnostics.iter().filter(is_stale).collect();

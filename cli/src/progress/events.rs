@@ -4,8 +4,8 @@
 
 use std::time::Duration;
 
-use engine::event::QueryDone;
 use report::json::millis;
+use resources::event::QueryDone;
 use schemars::JsonSchema;
 use serde::Serialize;
 use solver::discharge::{NotProved, Outcome};

@@ -5,8 +5,8 @@ use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use engine::cache::entry::{Answer, Entry};
-use engine::cache::folder::CacheFolder;
+use cache::entry::{Answer, Entry};
+use cache::folder::CacheFolder;
 use engine::saved::SavedRun;
 
 use super::{Fixture, RunOutput, SOUND, mask_times};

@@ -2,13 +2,10 @@
 //!
 //! It is counted in resource units, so that the same theorems are confirmed on every machine.
 
-use std::time::Duration;
-
+use audit::run::Run;
 use budget::Work;
+use sorted_prover::solving::Solving;
 use untyped::pool::QUERY_COST;
-
-use crate::attempt::Solving;
-use crate::driver::Run;
 
 /// The share, as a percentage. It lets a few hard goals have all attempts of the portfolio.
 const SHARE: u32 = 70;
@@ -20,25 +17,19 @@ const CONJUNCT_COST: u64 = 400_000;
 /// A resource unit of the prover takes as long as this many of the kernel, whose queries use fewer theories.
 const UNIT_COST: u64 = 2;
 
-/// The watchdog allows this multiple of the work, since building terms is not counted.
-const WATCHDOG_FACTOR: u32 = 4;
-
 /// The budget for confirming a run, in resource units. It is not taken from the account of the search, since a proof
 /// that is not confirmed does not count.
 pub(super) fn default_budget(run: &Run, solving: &Solving<'_>) -> u64 {
-    let least = Work::KernelUnit.units_in(crate::search::unit(solving) * SHARE / 100);
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return least };
+    let least = Work::KernelUnit.units_in(crate::plan::unit(solving) * SHARE / 100);
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else { return least };
     let attempts = proof.attempts.values();
     let of_queries: u64 =
         attempts.map(|it| UNIT_COST * it.rlimit + QUERY_COST * it.n_stages as u64 + OBLIGATION_COST).sum();
+    let of_goals: u64 =
+        proof.verdicts.kernel.goals.iter().map(|it| UNIT_COST * it.goal.rlimit + OBLIGATION_COST).sum();
     let of_imports: u64 =
         proof.imports.values().map(|it| UNIT_COST * it.rlimit + QUERY_COST * it.n_obligations as u64).sum();
     let n_inferred: usize = decomposition.tree.generated_invariants.iter().map(|it| it.conjuncts.len()).sum();
 
-    least + FACTOR * (of_queries + of_imports + CONJUNCT_COST * n_inferred as u64)
-}
-
-/// The processor time after which a run with this budget is canceled, for the work that the budget does not count.
-pub(super) fn watchdog_time(budget: u64) -> Duration {
-    Work::KernelUnit.times(budget).saturating_mul(WATCHDOG_FACTOR)
+    least + FACTOR * (of_queries + of_goals + of_imports + CONJUNCT_COST * n_inferred as u64)
 }

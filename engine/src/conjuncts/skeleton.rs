@@ -11,26 +11,20 @@ use lang::config::{Binding, Replacement, Value};
 use lang::parse::parse;
 use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::Module;
+use problem::Problem;
+use problem::ledger::OpenInduction;
+use project::load::add_standard;
 use serde::{Deserialize, Serialize};
-use untyped::{OpenGoal, OpenGoals};
+use sorted_prover::answers::{Answer, Origin};
+use untyped::OpenGoal;
 use verdict::wording::listed;
 
-use super::{Answer, Judgment, Origin, actions, definitions_text, import_choices, theorem_name};
-use crate::driver::Front;
-use crate::load::add_standard;
+use crate::conjuncts::{Judgment, actions, definitions_text, import_choices, theorem_name};
 
 /// The start of the id of an open step.
 pub const ID_PREFIX: &str = "open.";
 /// The start of the name of the definition that the lemmas assume.
 const HYPOTHESES: &str = "Hypotheses";
-
-/// What the kernel has left open of the induction for one specification.
-#[derive(Clone, Debug)]
-pub(crate) struct OpenInduction {
-    pub(crate) open: OpenGoals,
-    /// The implicit assumptions that it could make.
-    pub(crate) assumptions: Vec<String>,
-}
 
 /// A conjunct that an action is not proved to preserve, or the initial predicate to establish, although all formulas
 /// are assumed.
@@ -53,28 +47,28 @@ pub struct OpenStep {
 impl Judgment {
     /// The steps that are open, unless a formula has a counterexample.
     pub fn open_steps(&self) -> Vec<OpenStep> {
-        let inductions = self.run.proof.as_ref().map_or(&[][..], |proof| &proof.findings.open_goals);
+        let inductions = self.run.ledger.open_inductions().collect::<Vec<_>>();
         let is_open = self.judged.iter().any(|it| matches!(it.answer, Answer::NotProved(_)));
         if inductions.is_empty() || !is_open || self.judged.iter().any(|it| it.answer.is_counterexample()) {
             return Vec::new();
         }
 
-        let front = &self.run.front;
-        let module = resolve(&front.ast, &front.library, UnparsedNames::default()).value;
+        let problem = &self.run.problem;
+        let module = resolve(&problem.ast, &problem.library, UnparsedNames::default()).value;
         let defined = module.defs.iter().map(|it| &it.name).chain(module.facts.iter().map(|it| &it.name));
-        let mut writer = Writer { front, module: &module, names: defined.cloned().collect() };
+        let mut writer = Writer { problem, module: &module, names: defined.cloned().collect() };
         inductions.iter().flat_map(|induction| writer.steps(induction)).collect()
     }
 
     /// The text of the module with the new conjuncts and the skeleton. The theorems that need the lemmas move behind
     /// them.
     pub fn with_skeleton(&self, steps: &[OpenStep]) -> Result<String> {
-        let front = &self.run.front;
-        let file = front.ast.span.file;
-        let written = parse(file, &front.sources.files[file].text).value.units;
+        let problem = &self.run.problem;
+        let file = problem.ast.span.file;
+        let written = parse(file, &problem.sources.files[file].text).value.units;
         let has_variables =
             |units: &[Unit]| units.iter().any(|unit| matches!(unit.kind, UnitKind::Variables(_)));
-        if has_variables(&front.ast.units) && !has_variables(&written) {
+        if has_variables(&problem.ast.units) && !has_variables(&written) {
             bail!(
                 "a skeleton needs the translation of the algorithm in the file; run `paxprove translate` first"
             );
@@ -100,7 +94,7 @@ impl Judgment {
             let parts = [&start, &conjuncts, &lines.concat(), &skeleton, &theorems];
             let parts: Vec<&str> = parts.iter().map(|it| it.trim_end()).filter(|it| !it.is_empty()).collect();
             let text = format!("{}\n{end}", parts.join("\n\n"));
-            match error_of(front, &text, &imports, &written, n_new) {
+            match error_of(problem, &text, &imports, &written, n_new) {
                 Some(error) => drop(first_error.get_or_insert(error)),
                 None => return Ok(text),
             }
@@ -109,8 +103,8 @@ impl Judgment {
     }
 
     fn parts(&self) -> ModuleParts {
-        let root = &self.run.front.ast;
-        let text = &self.run.front.sources.files[root.span.file].text;
+        let root = &self.run.problem.ast;
+        let text = &self.run.problem.sources.files[root.span.file].text;
         let line_start = |offset: u32| text[..offset as usize].rfind('\n').map_or(0, |end| end + 1);
         let last_line = line_start(root.span.end.saturating_sub(1));
 
@@ -162,9 +156,9 @@ struct ModuleParts {
 }
 
 /// The first error in a new text of the module. It must have each old unit unchanged, and at least `n_new` others.
-fn error_of(front: &Front, text: &str, imports: &[&str], old: &[Unit], n_new: usize) -> Option<String> {
-    let mut sources = front.sources.clone();
-    let mut library = front.library.clone();
+fn error_of(problem: &Problem, text: &str, imports: &[&str], old: &[Unit], n_new: usize) -> Option<String> {
+    let mut sources = problem.sources.clone();
+    let mut library = problem.library.clone();
     for name in imports {
         add_standard(name, &mut sources, &mut library);
     }
@@ -183,7 +177,7 @@ fn error_of(front: &Front, text: &str, imports: &[&str], old: &[Unit], n_new: us
 
 /// Writes the lemmas of one module.
 struct Writer<'a> {
-    front: &'a Front,
+    problem: &'a Problem,
     module: &'a Module,
     /// The names that are taken.
     names: BTreeSet<String>,
@@ -236,13 +230,13 @@ impl Writer<'_> {
             };
             (is_declared && module.is_none()).then(|| format!("{} = {value}", name.text))
         };
-        crate::model::bindings(self.front.model.as_ref()).iter().filter_map(equation).collect()
+        instances::bindings(self.problem.model.as_ref()).iter().filter_map(equation).collect()
     }
 
     fn step_statement(&self, goal: &OpenGoal, hypotheses: &str) -> Option<String> {
         let theorem = self.module.facts.iter().find(|fact| fact.name == goal.theorem)?;
         let action =
-            actions::assumptions(self.module, &self.front.sources, &theorem.statement, &goal.path[1])?;
+            actions::assumptions(self.module, &self.problem.sources, &theorem.statement, &goal.path[1])?;
 
         let text = goal.text.as_ref()?;
         let is_name = text.chars().all(|it| it.is_alphanumeric() || it == '_');
@@ -252,7 +246,7 @@ impl Writer<'_> {
 
     fn initial_statement(&self, goal: &OpenGoal, assumptions: &[String]) -> Option<String> {
         let theorem = self.module.facts.iter().find(|fact| fact.name == goal.theorem)?;
-        let predicates = actions::initial_predicates(self.module, &self.front.sources, &theorem.statement)?;
+        let predicates = actions::initial_predicates(self.module, &self.problem.sources, &theorem.statement)?;
         Some(sequent(&[assumptions, &predicates].concat(), goal.text.as_ref()?))
     }
 

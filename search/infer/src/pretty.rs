@@ -248,10 +248,12 @@ fn is_guard_of(premise: &Expr, literal: &Expr) -> bool {
     if matches!(tested.kind, K::Local(_) | K::Constant(_)) {
         return false;
     }
-    let tested = vcgen::alpha::key(tested);
+    let tested = lang::typed::alpha::key(tested);
     any(literal, &mut |part| match &part.kind {
-        K::Index(function, argument) => [function, argument].iter().any(|it| vcgen::alpha::key(it) == tested),
-        K::Field(record, ..) => vcgen::alpha::key(record) == tested,
+        K::Index(function, argument) => {
+            [function, argument].iter().any(|it| lang::typed::alpha::key(it) == tested)
+        }
+        K::Field(record, ..) => lang::typed::alpha::key(record) == tested,
         _ => false,
     })
 }

@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 
 use eval::value::Value;
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{BuiltinSet, Expr, ExprKind as K, Time};
-use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr;
 use vcgen::program::Program;
 

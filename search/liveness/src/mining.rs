@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Expr, ExprKind as K, LocalId, Proof, RANK_HINT, Time};
-use vcgen::alpha::{Key, key};
 use vcgen::decompose::liveness::Goal;
 use vcgen::expr;
 use vcgen::program::Program;

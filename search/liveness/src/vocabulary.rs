@@ -13,8 +13,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::sort::Sort;
+use lang::typed::alpha::key;
 use lang::typed::{Binder, BuiltinSet, Expr, ExprKind as K, LocalId, Module, Time};
-use vcgen::alpha::key;
 use vcgen::decompose::liveness::{Condition, ConditionArgument, ConditionUse, Goal};
 use vcgen::expr;
 use vcgen::program::Program;

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeSet;
 
+use audit::assumptions::added_assumptions;
+use audit::run::Run;
 use budget::stop::Stop;
-use engine::assumptions::added_assumptions;
-use engine::driver::{Front, Run};
 use lang::typed::FactKind;
+use problem::Problem;
 use solver::backend::Limits;
 use untyped::pool::Pool;
 use untyped::{Effort, Request};
@@ -27,8 +28,8 @@ pub(super) struct KernelSearch {
 
 impl KernelSearch {
     /// `base` is the model that is mutated, whose properties are `related`.
-    pub(super) fn new(original: &Run, base: &Front, related: Vec<String>) -> Self {
-        let proofs = original.proof.iter().flat_map(|it| it.findings.untyped.values());
+    pub(super) fn new(original: &Run, base: &Problem, related: Vec<String>) -> Self {
+        let proofs = original.ledger.inductions().map(|(_, proof)| proof);
         let conjectures: BTreeSet<String> =
             proofs.flat_map(|it| &it.lemmas).filter_map(|it| it.of.text().cloned()).collect();
         let assumptions = added_assumptions(original)
@@ -46,10 +47,10 @@ impl KernelSearch {
     }
 
     /// Those of some theorems that the kernel proves.
-    pub(super) fn proved(&self, front: &Front, theorems: &[String]) -> Vec<String> {
-        let facts = front.typed.iter().flat_map(|it| &it.facts).filter(|it| it.kind != FactKind::Theorem);
+    pub(super) fn proved(&self, problem: &Problem, theorems: &[String]) -> Vec<String> {
+        let facts = problem.typed.iter().flat_map(|it| &it.facts).filter(|it| it.kind != FactKind::Theorem);
         let request = Request {
-            source: &engine::kernel_source::source(front),
+            source: &problem::kernel_source::source(problem, None),
             theorems,
             related: &self.related,
             facts: &facts.map(|it| it.name.clone()).collect(),

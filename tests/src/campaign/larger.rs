@@ -1,10 +1,10 @@
 //! Enlarges the constants of a model, and decides whether a proof claims to cover the result. It shares no code with
 //! the prover's own search for larger models.
 
-use engine::assumptions::added_assumptions;
-use engine::driver::Run;
-use engine::load::LoadedModule;
+use audit::assumptions::added_assumptions;
+use audit::run::Run;
 use lang::config::{Replacement, Value};
+use project::load::LoadedModule;
 
 use super::prepared;
 
@@ -37,7 +37,7 @@ fn enlarge(value: &mut Value, name: &str) {
 /// falsifies no implicit assumption.
 pub(super) fn is_covered(model: &LoadedModule, run: &Run, theorem: &str) -> bool {
     let (Some(larger), Some(proved), Some(typed)) =
-        (prepared(model.clone()).model, &run.front.model, &run.front.typed)
+        (prepared(model.clone()).model, &run.problem.model, &run.problem.typed)
     else {
         return true;
     };

@@ -1,9 +1,9 @@
 //! The mutants of a TLC model: those of `paxprove mutate` for its modules, and changed values in its configuration.
 
-use engine::driver::Run;
-use engine::load::LoadedModule;
+use audit::run::Run;
 use lang::ast;
 use lang::config::{Binding, Replacement, Value};
+use project::load::LoadedModule;
 use studies::mutate::operators::{candidate_mutants, sorts_by_span};
 
 /// One change of a model.
@@ -15,9 +15,8 @@ pub(super) enum Mutant {
 /// The mutants of a model that `run` has proved, except those whose properties follow from the model's.
 pub(super) fn of_model(model: &LoadedModule, run: &Run) -> Vec<Mutant> {
     // The mutation operators start from the theorems, which the configuration adds after all other units.
-    let mut with_theorems = model.clone();
-    engine::model::prepare(&mut with_theorems, &[]);
-    let sorts = run.front.typed.as_ref().map_or_default(sorts_by_span);
+    let with_theorems = super::prepared(model.clone()).module;
+    let sorts = run.problem.typed.as_ref().map_or_default(sorts_by_span);
     let mut of_modules = candidate_mutants(&own_modules(&with_theorems), &sorts, &[]);
     let configuration = model.configuration.as_ref();
     of_modules.retain(|it| {

@@ -5,16 +5,16 @@
 use std::fmt::Write as _;
 
 use anyhow::{Result, bail};
+use audit::run::Run;
 use engine::conjuncts::import_choices;
-use engine::driver::{self, Front, Run, Until};
-use engine::load::{LoadedModule, add_standard};
-use engine::search::auxiliary::AuxiliaryInvariant;
 use infer::{fresh_name, sum_definition, used_names};
 use lang::ast::{self, UnitKind};
 use lang::diag::Severity;
 use lang::pluscal;
 use lang::typed::Module;
-use verdict::times::StageTimes;
+use problem::Problem;
+use project::load::add_standard;
+use sorted_prover::search::auxiliary::AuxiliaryInvariant;
 
 use crate::premises::Premises;
 
@@ -49,13 +49,13 @@ impl ModuleEdit {
 /// The edit that adds some premises, and the auxiliary invariants of a run, with the edited module. It has the first
 /// place and the fewest standard modules with which that has no error.
 pub(crate) fn add(
-    front: &Front,
+    problem: &Problem,
     module: &Module,
     Premises { assumed, lemmas }: &Premises,
     run: Option<&Run>,
-) -> Result<(ModuleEdit, Front)> {
+) -> Result<(ModuleEdit, Problem)> {
     let (body, invariant, theorems) = definitions(module, run);
-    let text = &front.sources.files[front.ast.span.file].text;
+    let text = &problem.sources.files[problem.ast.span.file].text;
     let edit_at = |start: u32, modules: &[&str]| {
         let at = insertion_offset(text, start);
         let mut new = if text[..at].ends_with("\n\n") { "" } else { "\n" }.to_owned();
@@ -64,7 +64,7 @@ pub(crate) fn add(
         new += &body;
         new.extend(lemmas.iter().map(|(name, statement)| format!("THEOREM {name} == {statement}\n\n")));
         // A blank line follows only if a theorem does.
-        new.truncate(new.len().saturating_sub(usize::from(start + 1 == front.ast.span.end)));
+        new.truncate(new.len().saturating_sub(usize::from(start + 1 == problem.ast.span.end)));
 
         let (line, assumed) = (text[..at].matches('\n').count() + 1, assumed.clone());
         let edit = ModuleEdit {
@@ -75,7 +75,7 @@ pub(crate) fn add(
             assumed,
             theorems: theorems.clone(),
         };
-        let edited = analyze(front, &edit, modules);
+        let edited = analyze(problem, &edit, modules);
         let error = edited.diagnostics.iter().find(|it| it.severity == Severity::Error);
         if let Some(error) = error.filter(|_| edited.typed.is_none()) {
             bail!("the inferred invariant cannot be added to the module: {}\n{}", error.message, edit.text);
@@ -83,18 +83,18 @@ pub(crate) fn add(
         Ok((edit, edited))
     };
 
-    let end = front.ast.span.end.saturating_sub(1);
+    let end = problem.ast.span.end.saturating_sub(1);
     let modules =
         import_choices().into_iter().find(|modules| edit_at(end, modules).is_ok()).unwrap_or_default();
-    let declared = front
+    let declared = problem
         .ast
         .units
         .iter()
-        .filter(|it| matches!(it.kind, UnitKind::Theorem(_)) && it.span.file == front.ast.span.file);
+        .filter(|it| matches!(it.kind, UnitKind::Theorem(_)) && it.span.file == problem.ast.span.file);
     // The lemmas before the first theorem about a specification may help.
     let is_temporal = |end| {
         module.facts.iter().any(|it| {
-            it.span.file == front.ast.span.file
+            it.span.file == problem.ast.span.file
                 && it.span.start <= end
                 && eval::specification::is_temporal(module, &it.statement)
         })
@@ -146,24 +146,22 @@ fn definitions(module: &Module, run: Option<&Run>) -> (String, String, Vec<Strin
 }
 
 /// Reads the module with an edit applied, which imports some standard `modules`.
-fn analyze(front: &Front, edit: &ModuleEdit, modules: &[&str]) -> Front {
-    let (mut sources, mut library) = (front.sources.clone(), front.library.clone());
+fn analyze(problem: &Problem, edit: &ModuleEdit, modules: &[&str]) -> Problem {
+    let (mut sources, mut library) = (problem.sources.clone(), problem.library.clone());
     for name in modules {
         add_standard(name, &mut sources, &mut library);
     }
 
-    let old = &front.sources.files[front.ast.span.file];
+    let old = &problem.sources.files[problem.ast.span.file];
     let text = edit.apply(&old.text);
     let mut parsed = pluscal::parse_modules(sources.add(old.name.clone(), text.as_str()), &text);
-    let position = parsed.value.iter().position(|it| it.name.text == front.ast.name.text).unwrap_or(0);
+    let position = parsed.value.iter().position(|it| it.name.text == problem.ast.name.text).unwrap_or(0);
     let mut root = parsed.value.swap_remove(position);
-    add_external_theorems(&front.ast, &mut root);
+    add_external_theorems(&problem.ast, &mut root);
 
-    let loaded = LoadedModule {
-        diagnostics: parsed.diagnostics,
-        ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
-    };
-    driver::front(&front.file, loaded, StageTimes::default(), Until::Typed)
+    let mut source = problem.with_modules(sources, root, library);
+    source.module.diagnostics = parsed.diagnostics;
+    problem::pose(&problem.file, source)
 }
 
 /// Copies the theorems of a configuration and of `--invariant`. Each has the very name of its definition.

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use audit::run::Run;
 use budget::stop::Stop;
-use engine::driver::Run;
-use engine::search::auxiliary::{AuxiliaryInvariant, ConjunctKind};
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
 use eval::successors::{SpecPlan, Stepper};
@@ -13,6 +12,7 @@ use infer::Protocol;
 use infer::result::{Conjunct, Falsified, InductionFailure};
 use lang::typed::{Expr, ExprKind, FactKind, Module};
 use refute::{CounterexampleQuery, SearchBudget, SearchOutcome, refute, replay};
+use sorted_prover::search::auxiliary::{AuxiliaryInvariant, ConjunctKind};
 use vcgen::expr::{and, prime};
 
 /// The work for one conjunct.
@@ -53,7 +53,7 @@ fn justify(
     learned: &mut [Conjunct],
     stop: &Stop,
 ) -> Option<()> {
-    let (program, fact) = (&run.front.decomposition.as_ref()?.program, run.fact_of(theorem)?);
+    let (program, fact) = (&run.decomposition.as_ref()?.program, run.fact_of(theorem)?);
     let added: BTreeSet<usize> = added.iter().filter_map(|name| run.fact_of(name)).collect();
     let protocol = Protocol::of_theorem(&program.module, fact, &added)?;
 

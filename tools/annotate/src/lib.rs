@@ -14,18 +14,22 @@ mod premises;
 use std::collections::BTreeSet;
 
 use anyhow::{Result, bail};
+use audit::model::outcome::ModelOutcome;
+use audit::run::Run;
 use budget::stop::{Reason, Stop};
-use engine::attempt::Solving;
-use engine::driver::{self, Front, Purpose, Run, RunLimit};
-use engine::model::outcome::ModelOutcome;
-use engine::search::stored::StoredProof;
-use engine::select::Selection;
+use engine::driver;
+use engine::driver::{Purpose, Request};
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::Predicate;
 use infer::result::{Conjunct, Lemmas, PartialResult, Violation};
 use infer::{Options, Protocol};
 use lang::typed::{FactKind, Module};
+use problem::Problem;
+use problem::method::RunLimit;
+use problem::select::Selection;
 use refute::violation::ViolationSearch;
+use sorted_prover::search::stored::StoredProof;
+use sorted_prover::solving::Solving;
 use vcgen::obligation::VacuitySubject;
 use verdict::obligation::VacuityVerdict;
 use verdict::theorem::TheoremStatus;
@@ -97,21 +101,21 @@ pub struct Invariant {
 ///
 /// Returns an error if the module has no theorem about a specification.
 pub fn infer(
-    front: &Front,
+    problem: &Problem,
     solving: &Solving<'_>,
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    let Some(typed) = &front.typed else { bail!("the module has errors") };
+    let Some(typed) = &problem.typed else { bail!("the module has errors") };
     let (claims, targets) = properties(typed)?;
     let scale = engine::options::Options::default().search_time();
     let solving =
         Solving { search: solving.search.or(scale), learning: solving.learning.or(scale), ..*solving };
-    let search = |front: Front| {
+    let search = |problem: Problem| {
         // The cached proof is the one that `prove` has printed. Other options ask for another one.
         let stored = (options != Options { time: options.time, ..Options::default() }).then(fresh_start);
         driver::prove(
-            Front { purpose: Purpose::Infer(options), stored, ..front },
+            Request { purpose: Purpose::Infer(options), stored, ..problem.into() },
             &Selection::default(),
             &solving,
         )
@@ -119,16 +123,16 @@ pub fn infer(
 
     // Premises are written only with an invariant, so a module that needs none is judged as it is.
     report_progress("proving the module");
-    let premises = Premises::of(front, typed);
-    let extended = (premises != Premises::default()).then(|| edit::add(front, typed, &premises, None).ok());
+    let premises = Premises::of(problem, typed);
+    let extended = (premises != Premises::default()).then(|| edit::add(problem, typed, &premises, None).ok());
     let run = extended.flatten().map(|(_, edited)| search(edited)).transpose()?;
     let (premises, run) =
         match run.filter(|run| !edit::invariants(run).is_empty() || !are_proved(run, &targets)) {
             Some(run) => (premises.used_in(&run), run),
-            None => (Premises::default(), search(front.without_obligations())?),
+            None => (Premises::default(), search(problem.afresh())?),
         };
 
-    let (module, model) = (run.front.typed.as_ref().unwrap_or(typed).clone(), run.model.clone());
+    let (module, model) = (run.problem.typed.as_ref().unwrap_or(typed).clone(), run.model.clone());
     let result = |module, outcome, lemmas| Ok(InferenceResult { module, claims, outcome, lemmas, model });
     if let Some(violation) = violation(&run, &targets, solving.stop) {
         return result(module, InferenceOutcome::Violation(Box::new(violation)), None);
@@ -147,13 +151,13 @@ pub fn infer(
     }
 
     report_progress("proving the edited module");
-    let (change, edited) = edit::add(front, typed, &premises, Some(&run))?;
+    let (change, edited) = edit::add(problem, typed, &premises, Some(&run))?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
     let second = driver::prove(edited, &selection, &Solving { may_infer: false, ..solving })?;
 
     if is_complete && are_proved(&second, &targets) && are_proved(&second, &change.theorems) {
         let conjuncts = justify::conjuncts(&second, &invariants, &change.theorems, solving.stop);
-        let module = second.front.typed.clone().unwrap_or(module);
+        let module = second.problem.typed.clone().unwrap_or(module);
         return result(
             module,
             InferenceOutcome::Invariant(Box::new(Invariant { conjuncts, change, run: second })),
@@ -202,7 +206,7 @@ fn properties(module: &Module) -> Result<(Vec<String>, Vec<String>)> {
 
 /// Whether these theorems are proved, apart from liveness and from theorems that were not selected.
 fn are_proved(run: &Run, theorems: &[String]) -> bool {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return false };
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else { return false };
     let is_proved = |name: &String| {
         let mut named = decomposition
             .tree
@@ -219,7 +223,7 @@ fn are_proved(run: &Run, theorems: &[String]) -> bool {
 
 /// A trace that violates the first of these theorems that has one.
 fn violation(run: &Run, theorems: &[String], stop: &Stop) -> Option<Violation> {
-    let (module, found) = (run.front.typed.as_ref()?, &run.proof.as_ref()?.findings.violations);
+    let (module, found) = (run.problem.typed.as_ref()?, &run.proof.as_ref()?.findings.violations);
     let mut open = theorems.iter().filter(|name| !are_proved(run, std::slice::from_ref(name)));
     let (fact, violating) = open.find_map(|name| found.get_key_value(&run.fact_of(name)?))?;
 
@@ -244,7 +248,7 @@ fn violation(run: &Run, theorems: &[String], stop: &Stop) -> Option<Violation> {
 
 /// How far a run has come, without its lemmas.
 fn partial_result(run: &Run) -> PartialResult {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return PartialResult::default();
     };
     let mut partial = proof
@@ -272,10 +276,10 @@ fn partial_result(run: &Run) -> PartialResult {
 
 /// The ids of the needed obligations that the solver has attempted in vain.
 fn open_obligations(run: &Run) -> Vec<String> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
-    let failed = driver::needed(proof)
+    let failed = audit::run::needed(proof)
         .into_iter()
         .filter(|idx| !proof.attempts[idx].is_proved() && proof.attempts[idx].n_stages > 0);
     failed.map(|idx| decomposition.tree.obligations[idx].id.clone()).collect()

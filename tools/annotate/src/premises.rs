@@ -1,9 +1,10 @@
 //! What a module states in addition while an invariant is inferred for it, and then with that invariant.
 
-use engine::driver::{Front, Run};
+use audit::run::Run;
 use infer::{Protocol, distinctness_assumption, fresh_name, used_names};
 use lang::print_typed::expr as print;
 use lang::typed::{Comparison, Expr, ExprKind, Module};
+use problem::Problem;
 use vcgen::expr::any_reachable;
 
 #[derive(Default, PartialEq, Eq)]
@@ -15,9 +16,9 @@ pub(crate) struct Premises {
 }
 
 impl Premises {
-    pub(crate) fn of(front: &Front, module: &Module) -> Self {
+    pub(crate) fn of(problem: &Problem, module: &Module) -> Self {
         let assumed =
-            distinctness_assumption(module).filter(|_| front.model.is_none()).map(|it| print(module, &it));
+            distinctness_assumption(module).filter(|_| problem.model.is_none()).map(|it| print(module, &it));
         let Some(protocol) = Protocol::of_module(module) else { return Self { assumed, lemmas: Vec::new() } };
 
         let mut taken = used_names(module);

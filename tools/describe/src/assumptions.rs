@@ -2,11 +2,12 @@
 //! about the types of variables, that a proof needs and the module does not state; paxprove either adds and reports
 //! them, or withholds them (with `--strict`, or if they may contradict the module) and reports an error.
 
-use engine::assumptions::{WithheldAssumption, added_assumptions};
-use engine::driver::{Front, Run};
+use audit::assumptions::{WithheldAssumption, added_assumptions};
+use audit::run::Run;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
 use lang::typed;
+use problem::Problem;
 use verdict::record::ImplicitAssumption;
 use verdict::wording::listed;
 
@@ -14,7 +15,7 @@ use crate::picture::overview::AssumedFact;
 
 /// The implicit assumptions of a run, with the premises about the types of variables that its lemmas need.
 pub fn assumed_sorts(run: &Run) -> Vec<ImplicitAssumption> {
-    let all = run.front.decomposition.iter().flat_map(|it| &it.program.module.implicit_assumptions);
+    let all = run.decomposition.iter().flat_map(|it| &it.program.module.implicit_assumptions);
     all.map(|assumption| describe(run, assumption)).filter(|it| !it.theorems.is_empty()).collect()
 }
 
@@ -32,7 +33,7 @@ fn theorems<'a>(
     run: &'a Run,
     assumption: &'a typed::ImplicitAssumption,
 ) -> impl Iterator<Item = &'a typed::Fact> {
-    let facts = run.front.decomposition.as_ref().map_or(&[][..], |it| &it.program.module.facts);
+    let facts = run.decomposition.as_ref().map_or(&[][..], |it| &it.program.module.facts);
     let listed = assumption.theorems.iter().filter_map(|idx| facts.get(*idx));
     listed.filter(|fact| fact.kind == typed::FactKind::Theorem)
 }
@@ -52,7 +53,7 @@ pub fn assumptions_for_html(run: &Run) -> impl Iterator<Item = AssumedFact> + '_
 pub fn added_notes(run: &Run) -> Vec<Diagnostic> {
     let note = |assumption: &typed::ImplicitAssumption| {
         let message =
-            format!("added {} for {}", as_assume(&run.front, assumption), theorem_names(run, assumption));
+            format!("added {} for {}", as_assume(&run.problem, assumption), theorem_names(run, assumption));
         let note = Diagnostic::error(Code("implicit-assumption"), message, span(run, assumption), "")
             .help(format!("{} if it is intended; `--strict` adds none", remedy(assumption)));
         Diagnostic { severity: Severity::Note, ..note }
@@ -65,8 +66,11 @@ pub fn withheld_error(
     run: &Run,
     WithheldAssumption { assumption, conflict }: &WithheldAssumption,
 ) -> Diagnostic {
-    let needs =
-        format!("a proof of {} needs {}", theorem_names(run, assumption), as_assume(&run.front, assumption));
+    let needs = format!(
+        "a proof of {} needs {}",
+        theorem_names(run, assumption),
+        as_assume(&run.problem, assumption)
+    );
     let error = |message: String| {
         Diagnostic::error(
             Code("missing-assumption"),
@@ -97,16 +101,16 @@ fn theorem_names(run: &Run, assumption: &typed::ImplicitAssumption) -> String {
 
 /// The declaration of the constant, variable or definition that an assumption is about, or else the name of the module.
 fn span(run: &Run, assumption: &typed::ImplicitAssumption) -> Span {
-    let declared = run.front.typed.iter().flat_map(|module| {
+    let declared = run.problem.typed.iter().flat_map(|module| {
         let symbols = module.constants.iter().chain(&module.variables).map(|it| (&it.name, it.span));
         symbols.chain(module.operators.iter().map(|it| (&it.name, it.span)))
     });
     let mut named = declared.filter(|(name, _)| **name == assumption.name);
-    named.next().map_or(run.front.ast.name.span, |(_, span)| span)
+    named.next().map_or(run.problem.ast.name.span, |(_, span)| span)
 }
 
 /// The assumption as text to paste, with the standard modules that must be extended first.
-fn as_assume(front: &Front, assumption: &typed::ImplicitAssumption) -> String {
+fn as_assume(problem: &Problem, assumption: &typed::ImplicitAssumption) -> String {
     if assumption.is_type_premise() {
         return format!("the type premise `{}`", assumption.statement);
     }
@@ -118,7 +122,7 @@ fn as_assume(front: &Front, assumption: &typed::ImplicitAssumption) -> String {
         ("IsFiniteSet", &["FiniteSets"]),
         ("Cardinality", &["FiniteSets"]),
     ];
-    let extended = extended_modules(front);
+    let extended = extended_modules(problem);
     let is_missing = |(word, modules): &&(&str, &[&str])| {
         words.contains(word) && !modules.iter().any(|module| extended.contains(module))
     };
@@ -130,14 +134,14 @@ fn as_assume(front: &Front, assumption: &typed::ImplicitAssumption) -> String {
 }
 
 /// The names of the modules that the root module extends, directly or not.
-fn extended_modules(front: &Front) -> Vec<&str> {
+fn extended_modules(problem: &Problem) -> Vec<&str> {
     let mut names: Vec<&str> = Vec::new();
-    let mut pending = vec![&front.ast];
+    let mut pending = vec![&problem.ast];
     while let Some(module) = pending.pop() {
         for name in &module.extends {
             if !names.contains(&name.text.as_str()) {
                 names.push(&name.text);
-                pending.extend(front.library.iter().find(|known| known.name.text == name.text));
+                pending.extend(problem.library.iter().find(|known| known.name.text == name.text));
             }
         }
     }

@@ -3,19 +3,22 @@
 pub mod open_steps;
 
 use anyhow::Result;
+use audit::run::Run;
 use budget::stop::Reason;
+use engine::conjuncts::Judgment;
 use engine::conjuncts::skeleton::OpenStep;
-use engine::conjuncts::{Answer, Judged, Judgment, N_SHOWN_STEPS, Obstacle, Origin, SOURCE, Support};
-use engine::driver::{Front, Purpose, Run};
-use engine::wording::stop_text;
 use indexmap::IndexMap;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
+use problem::Problem;
+use problem::conjuncts::SOURCE;
 use report::diagnostics::format_diagnostic;
 use report::json::{AssumedSort, SCHEMA_VERSION};
 use report::text::{Printed, Style};
+use resources::stop_text;
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted_prover::answers::{Answer, Judged, N_SHOWN_STEPS, Obstacle, Origin, Support};
 use verdict::Verdict;
 use verdict::conclusion::{Clause, Conclusion};
 use verdict::exit::ExitStatus;
@@ -85,15 +88,15 @@ pub struct Explained<'a> {
 impl<'a> Explained<'a> {
     /// Puts an answer into words.
     pub fn of(run: &Run, judged: &'a Judged) -> Self {
-        Self::in_module(&run.front, judged)
+        Self::in_module(&run.problem, judged)
     }
 
-    fn in_module(front: &Front, judged: &'a Judged) -> Self {
+    fn in_module(problem: &Problem, judged: &'a Judged) -> Self {
         let place = |span: Span| {
-            let (file, (line, _)) = (&front.sources.files[span.file].name, front.sources.line_col(span));
+            let (file, (line, _)) = (&problem.sources.files[span.file].name, problem.sources.line_col(span));
             if file == SOURCE { String::new() } else { format!(" ({file}:{line})") }
         };
-        let located = front.typed.as_ref().zip(judged.fact);
+        let located = problem.typed.as_ref().zip(judged.fact);
 
         let (reason, evidence) = match &judged.answer {
             Answer::Violated(found) => {
@@ -156,8 +159,8 @@ pub struct Shown {
 
 impl Shown {
     /// The lines for an answer, without what has been shown before.
-    pub fn render(&mut self, front: &Front, judged: &Judged, style: Style) -> String {
-        let explained = Explained::in_module(front, judged);
+    pub fn render(&mut self, problem: &Problem, judged: &Judged, style: Style) -> String {
+        let explained = Explained::in_module(problem, judged);
         let answer = (judged.name.clone(), explained.headline());
         if self.answers.contains(&answer) {
             return String::new();
@@ -169,7 +172,7 @@ impl Shown {
         let Explained { reason, evidence, obligation, .. } = explained;
         let first = self.evidence.entry((reason, evidence.clone())).or_insert_with(|| judged.name.clone());
         if *first != judged.name && !evidence.is_empty() {
-            return front.unnamed.describe(&format!("{out}, as for `{first}`\n"));
+            return problem.unnamed.describe(&format!("{out}, as for `{first}`\n"));
         }
 
         let is_step = judged.answer.is_not_inductive();
@@ -178,7 +181,7 @@ impl Shown {
             let lines = evidence.into_iter().chain(obligation.map(|id| format!("id: {id}")));
             out.extend(lines.map(|line| format!("\n    {line}")));
         }
-        front.unnamed.describe(&out) + "\n"
+        problem.unnamed.describe(&out) + "\n"
     }
 }
 
@@ -192,8 +195,8 @@ pub struct AnswersSoFar {
 
 impl AnswersSoFar {
     /// Records an answer.
-    pub fn add(&mut self, front: &Front, judged: &Judged) {
-        let answer = serde_json::json!(Explained::in_module(front, judged));
+    pub fn add(&mut self, problem: &Problem, judged: &Judged) {
+        let answer = serde_json::json!(Explained::in_module(problem, judged));
         self.answers.insert(judged.name.clone(), answer);
         self.has_false |= judged.answer.is_false();
     }
@@ -249,11 +252,11 @@ pub fn render_rest(
     let mut out = String::new();
     if style.detail > 0 {
         let is_shown = |it: &&Diagnostic| style.detail > 1 || it.code == Code("impossible-string");
-        let warnings: Vec<Diagnostic> = run.front.diagnostics.iter().filter(is_shown).cloned().collect();
-        out += &module_diagnostics(&run.front, &[warnings, errors_of_proof(verdict)].concat(), style);
+        let warnings: Vec<Diagnostic> = run.problem.diagnostics.iter().filter(is_shown).cloned().collect();
+        out += &module_diagnostics(&run.problem, &[warnings, errors_of_proof(verdict)].concat(), style);
 
         let selected: Vec<&Judged> = judged.iter().filter(|it| is_selected(run, it)).collect();
-        out.extend(selected.iter().map(|it| shown.render(&run.front, it, style)));
+        out.extend(selected.iter().map(|it| shown.render(&run.problem, it, style)));
 
         let open = judgment.open_steps();
         out += &open_steps::list(&open, style);
@@ -274,13 +277,13 @@ pub fn render_rest(
             open_steps::next_step(&open).unwrap_or_else(|| next_step(judgment, request, backup.is_some()));
         out = out + "next: " + &next + "\n";
     }
-    let unnamed = &run.front.unnamed;
+    let unnamed = &run.problem.unnamed;
     unnamed.describe(&out) + &conclusion(judgment, verdict).lines(|text| unnamed.describe(text))
 }
 
 /// Whether `--only` is absent, or names a formula or its obstacle.
 fn is_selected(run: &Run, judged: &Judged) -> bool {
-    let Purpose::Judge(judging) = &run.front.purpose else { return true };
+    let Some(judging) = &run.judging else { return true };
     let has_obstacle =
         matches!(&judged.answer, Answer::NotProved(Obstacle::Open { id, .. }) if judging.selects(id));
     judging.only.is_none() || judging.selects(&judged.name) || has_obstacle
@@ -289,7 +292,7 @@ fn is_selected(run: &Run, judged: &Judged) -> bool {
 /// Renders the JSON report.
 pub fn render_json(judgment: &Judgment, verdict: &Verdict, backup: Option<&str>) -> Result<String> {
     let Judgment { run, judged, .. } = judgment;
-    let all = run.front.diagnostics.iter().chain(run.model.iter().flat_map(|it| &it.diagnostics));
+    let all = run.problem.diagnostics.iter().chain(run.model.iter().flat_map(|it| &it.diagnostics));
     let errors = all.filter(|it| it.severity == Severity::Error && judged.is_empty());
 
     let listed_step = |OpenStep { id, claim, is_given_up, .. }| ListedStep { id, claim, is_given_up };
@@ -297,7 +300,7 @@ pub fn render_json(judgment: &Judgment, verdict: &Verdict, backup: Option<&str>)
         schema_version: SCHEMA_VERSION,
         exit_code: status(judgment, verdict).code(),
         summary: summary(judgment, verdict),
-        errors: errors.map(|it| format_diagnostic(&run.front.sources, it)).collect(),
+        errors: errors.map(|it| format_diagnostic(&run.problem.sources, it)).collect(),
         answers: judged.iter().map(|it| Explained::of(run, it)).collect(),
         open_steps: judgment.open_steps().into_iter().map(listed_step).collect(),
         implicit_assumptions: verdict.proof.iter().flat_map(|it| &it.implicit).map(Into::into).collect(),
@@ -351,13 +354,13 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
     if has_new && !is_written {
         "repeat this command with `--write`, which saves the conjuncts".to_owned()
     } else {
-        format!("`{}` checks the whole model, and confirms the proof", request.command("", &run.front.file))
+        format!("`{}` checks the whole model, and confirms the proof", request.command("", &run.problem.file))
     }
 }
 
 /// The conclusion on one line.
 pub fn summary(judgment: &Judgment, verdict: &Verdict) -> String {
-    judgment.run.front.unnamed.describe(&conclusion(judgment, verdict).sentence())
+    judgment.run.problem.unnamed.describe(&conclusion(judgment, verdict).sentence())
 }
 
 fn conclusion(judgment: &Judgment, verdict: &Verdict) -> Conclusion {

@@ -6,7 +6,6 @@ pub(crate) mod brief;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use engine::evidence::{Reachability, ViolatingTrace};
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::explain::{Explainer, Reason, Role};
 use eval::image::{ActionMismatch, Bindings, Component, abstract_image};
@@ -19,6 +18,7 @@ use eval::value::{State, Value};
 use lang::print_typed;
 use lang::source::Span;
 use lang::typed::{Expr, Fact, FactKind, LocalId, Module, Time, VariableId};
+use sorted_prover::evidence::{Reachability, ViolatingTrace};
 use vcgen::expr;
 use vcgen::obligation::Obligation;
 use vcgen::program::Program;

@@ -9,17 +9,18 @@
 pub mod derivation;
 pub mod drop_hypotheses;
 pub mod find;
+pub mod kernel_goal;
 pub mod text;
 
 use std::collections::BTreeMap;
 
-use engine::attempt::{Attempt, Finding, verification_condition, without_withdrawn};
-use engine::driver::{Proof, Run};
-use engine::statuses::ObligationVerdict;
+use audit::run::{Proof, Run};
+use audit::statuses::ObligationVerdict;
 use lang::diag::Diagnostic;
 use lang::source::{SourceMap, Span};
 use lang::typed::Expr;
 use serde::Serialize;
+use sorted_prover::attempt::{Attempt, Finding, verification_condition, without_withdrawn};
 use vcgen::decompose::Decomposition;
 use vcgen::lower::{GOAL, hypothesis_of};
 use vcgen::obligation::{
@@ -188,7 +189,7 @@ pub fn explain(
     needed: &[Retry],
     request: &Request,
 ) -> Option<Explanation> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else { return None };
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else { return None };
     let tree = &decomposition.tree;
     let obligation = &tree.obligations[obligation_idx];
     let trail = tree.trails.get(&obligation_idx);
@@ -200,9 +201,7 @@ pub fn explain(
     let is_open = closing.means.is_none()
         && !matches!(proof.verdicts.obligations.get(&obligation_idx), Some(ObligationVerdict::Refuted(_)));
     let [kind, ..] = obligation.kind.descriptions();
-    let is_untyped = obligation.closed.as_ref().is_some_and(|it| it.means == ClosingMethod::Kernel);
-    let theorem = obligation.id.split('.').next().filter(|_| is_untyped);
-    let reproduce = request.reproduce_command(&run.front.file, theorem.unwrap_or(&obligation.id));
+    let reproduce = request.reproduce_command(&run.problem.file, &obligation.id);
     let came_about = trail.map(|trail| Derivation {
         written: spelling.text(&trail.written),
         steps: derivation::derivation_steps(decomposition, obligation, trail, &mut spelling),
@@ -210,19 +209,14 @@ pub fn explain(
     Some(Explanation {
         schema_version: SCHEMA_VERSION,
         id: obligation.id.clone(),
-        file: run.front.file.display().to_string(),
+        file: run.problem.file.display().to_string(),
         kind,
         verdict,
         says: description,
-        path: path(&run.front.sources, decomposition, obligation_idx),
+        path: path(&run.problem.sources, decomposition, obligation_idx),
         claim: obligation.original.as_ref().map(|claim| written_statement(decomposition, claim)),
         hypotheses,
-        // The kernel has its own formulas. The node has the name or the text of the conjunct.
-        goal: if is_untyped {
-            tree.nodes[obligation.node].title.clone()
-        } else {
-            spelling.text(&obligation.goal)
-        },
+        goal: spelling.text(&obligation.goal),
         came_about,
         closing,
         without: needed
@@ -416,10 +410,7 @@ fn describe_method(means: Option<ClosingMethod>, attempt: &Attempt, trail: Optio
         None if attempt.n_stages == 0 => "not proved: the solver was not called",
         None => "not proved: the solver found no proof",
         Some(ClosingMethod::Z3) => "Z3: the hypotheses and the negated goal are unsatisfiable",
-        Some(ClosingMethod::Kernel) if attempt.rlimit == 0 => {
-            "kernel: it simplifies to TRUE, given the types among its hypotheses"
-        }
-        Some(ClosingMethod::Kernel) => "kernel: Z3 has proved it in untyped TLA+",
+        Some(ClosingMethod::Kernel) => "kernel: it has checked the written proof",
         Some(ClosingMethod::ModelCheck) => {
             "model check: the model has no parameters, and all its states were explored"
         }
@@ -451,7 +442,7 @@ fn describe_retry(
         RetryOutcome::StillProved => ("still-proved", Vec::new()),
         RetryOutcome::Undecided => ("undecided", Vec::new()),
         RetryOutcome::Refuted(states) => {
-            let typed = run.front.typed.as_ref().zip(theorem_index_of(&decomposition.tree, obligation_idx));
+            let typed = run.problem.typed.as_ref().zip(theorem_index_of(&decomposition.tree, obligation_idx));
             let obligation = &decomposition.tree.obligations[obligation_idx];
             let lines = typed.map(|(typed, fact)| {
                 let description =
@@ -508,11 +499,11 @@ fn dependents(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> V
 }
 
 /// Maps the alpha-equivalence key of each conjunct of a hypothesis to the label of that hypothesis.
-fn labels_by_conjunct(obligation: &Obligation) -> BTreeMap<vcgen::alpha::Key, String> {
+fn labels_by_conjunct(obligation: &Obligation) -> BTreeMap<lang::typed::alpha::Key, String> {
     let mut labels = BTreeMap::new();
     for hypothesis in &obligation.hypotheses {
         for part in vcgen::expr::conjuncts(&hypothesis.formula) {
-            labels.entry(vcgen::alpha::key(&part)).or_insert_with(|| hypothesis.label.clone());
+            labels.entry(lang::typed::alpha::key(&part)).or_insert_with(|| hypothesis.label.clone());
         }
     }
     labels

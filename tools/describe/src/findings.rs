@@ -5,20 +5,18 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use engine::assumptions::WithheldAssumption;
-use engine::driver::{Proof, Run, needed};
-use engine::event::EarlyCounterexample;
-use engine::evidence::search::has_failed;
-use engine::evidence::{CounterexampleSearch, SearchFinding};
-use engine::statuses::checks::Failure;
-use engine::statuses::{ObligationVerdict, UnconfirmedCounterexample};
-use engine::wording::reason_text;
+use audit::assumptions::WithheldAssumption;
+use audit::run::{Proof, Run, needed};
+use audit::statuses::checks::Failure;
+use audit::statuses::{ObligationVerdict, UnconfirmedCounterexample, has_failed};
 use eval::replay::Counterexample;
 use lang::diag::{Code, Diagnostic};
 use lang::ids::Id;
 use lang::source::Span;
 use solver::backend::UnknownReason;
 use solver::discharge::is_skipped;
+use sorted_prover::evidence::{CounterexampleSearch, EarlyCounterexample, SearchFinding};
+use sorted_prover::wording::reason_text;
 use studies::vacuity::contradictions;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
@@ -56,7 +54,7 @@ pub(crate) fn detailed_findings(run: &Run, request: &Request) -> Vec<Finding> {
 }
 
 fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let id = |obligation_idx: ObligationIdx| &decomposition.tree.obligations[obligation_idx].id;
@@ -84,7 +82,7 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
         {
             continue;
         }
-        let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
+        let reproduce = request.reproduce_command(&run.problem.file, &obligation.id);
         let Some(diagnostic) =
             obligation_diagnostic(&decomposition.program, obligation, verdict, request.show_all)
         else {
@@ -129,7 +127,7 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                 } else if finding.counterexample.as_mut().and_then(|it| it.violation.take()).is_some() {
                     finding.priority = finding.priority.min(Priority::OutsideModel);
                 }
-                let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
+                let left_out = run.problem.typed.as_ref().and_then(|typed| typed.left_out.first());
                 finding.trailing_notes.extend(left_out.filter(|_| finding.counterexample.is_some()).map(
                     |it| {
                         format!(
@@ -141,7 +139,7 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                 ));
                 let instance = counterexample_states(verdict).map(|states| &states.instance);
                 finding.trailing_notes.extend(
-                    run.front
+                    run.problem
                         .typed
                         .as_ref()
                         .zip(instance)
@@ -175,7 +173,7 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
             continue;
         }
         let Some(found) = theorem_diagnostic(plan, &verdict.status) else { continue };
-        if run.front.diagnostics.contains(&found) {
+        if run.problem.diagnostics.contains(&found) {
             continue;
         }
 
@@ -191,7 +189,7 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
 /// Whether an obligation was skipped (denied its full budget because others failed), and its theorem has
 /// another obligation that is reported.
 fn is_explained_elsewhere(proof: &Proof, obligation_idx: ObligationIdx, verdict: &ObligationVerdict) -> bool {
-    let was_skipped = |it: &ObligationVerdict| matches!(it, ObligationVerdict::Undecided(why) if is_skipped(why) || engine::search::is_cut_off(why));
+    let was_skipped = |it: &ObligationVerdict| matches!(it, ObligationVerdict::Undecided(why) if is_skipped(why) || sorted_prover::search::is_cut_off(why));
     let theorems = proof.verdicts.theorems.iter().filter(|it| it.needed.contains(&obligation_idx));
     let mut others = theorems.flat_map(|it| &it.needed).filter_map(|idx| proof.verdicts.obligations.get(idx));
     was_skipped(verdict) && others.any(|it| has_failed(it) && !was_skipped(it))
@@ -222,9 +220,12 @@ fn has_other_obstacle(decomposition: &Decomposition, proof: &Proof, obligation_i
 /// The diagnostic for a counterexample that is found during a run, if it is a trace that refutes its theorem
 /// whatever the run finds later. With a configured model, only the model check can say that.
 pub fn early_violation(found: EarlyCounterexample<'_>, request: &Request) -> Option<Diagnostic> {
-    let EarlyCounterexample { front, module, decomposition, fact, obligation, refutation } = found;
-    let may_be_excluded = front.excluding_premise(&module.facts[fact].name).is_some();
-    if !refutation.refutes_theorem || front.model.is_some() || !module.left_out.is_empty() || may_be_excluded
+    let EarlyCounterexample { problem, module, decomposition, fact, obligation, refutation } = found;
+    let may_be_excluded = problem.excluding_premise(&module.facts[fact].name).is_some();
+    if !refutation.refutes_theorem
+        || problem.model.is_some()
+        || !module.left_out.is_empty()
+        || may_be_excluded
     {
         return None;
     }
@@ -233,7 +234,7 @@ pub fn early_violation(found: EarlyCounterexample<'_>, request: &Request) -> Opt
     let text = describe_counterexample(module, &decomposition.program, obligation, fact, states, reach);
     let diagnostic = violation_diagnostic(obligation, text.violation.as_ref()?);
     let notes = text.to_notes(request.show_all).into_iter().chain(overlap_hint(module, &states.instance));
-    let reproduce = request.reproduce_command(&front.file, &obligation.id);
+    let reproduce = request.reproduce_command(&problem.file, &obligation.id);
     Some(notes.fold(diagnostic, Diagnostic::note).help(format!("to reproduce: {reproduce}")))
 }
 
@@ -421,7 +422,7 @@ pub fn obligation_counterexample(
     let (reach, is_open) = (reach.flatten(), reach.is_none());
     let fact = theorem_index_of(&decomposition.tree, obligation_idx)?;
     let obligation = &decomposition.tree.obligations[obligation_idx];
-    let typed = run.front.typed.as_ref()?;
+    let typed = run.problem.typed.as_ref()?;
     Some(CounterexampleText {
         is_unconfirmed: is_open,
         ..describe_counterexample(typed, &decomposition.program, obligation, fact, states, reach)

@@ -10,9 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result};
+use audit::run::Run;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use engine::driver::Run;
 use minijinja::syntax::SyntaxConfig;
 use minijinja::value::{Serde, ValueKind};
 use minijinja::{AutoEscape, Environment, Value, context};
@@ -100,7 +100,7 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
     let modules = pictures.into_iter().zip(prefixes).map(|(picture, prefix)| module(picture, prefix));
     let modules: Vec<Value> = modules
         .zip(runs)
-        .map(|(it, run)| describe_texts(&Value::from(Serde(it)), &run.front.unnamed))
+        .map(|(it, run)| describe_texts(&Value::from(Serde(it)), &run.problem.unnamed))
         .collect();
 
     let environment = environment()?;

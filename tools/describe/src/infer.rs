@@ -4,11 +4,12 @@
 use std::fmt::Write as _;
 
 use annotate::{InferenceOutcome, InferenceResult, Invariant};
-use engine::driver::{Front, Run};
+use audit::run::Run;
 use eval::search::Trace;
 use eval::show::Names;
 use infer::result::{Conjunct, Falsified, InductionFailure, PartialResult, Violation};
 use lang::typed::Module;
+use problem::Problem;
 use report::text::Style;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -267,7 +268,7 @@ fn unproved_theorems(answer: &InferenceResult) -> Vec<String> {
         InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => return Vec::new(),
     };
     let is_in_root = |name: &str| answer.module.facts.iter().any(|fact| fact.root && fact.name == name);
-    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+    let plans = run.decomposition.iter().flat_map(|it| &it.tree.theorems);
     let theorems = plans.zip(run.proof.iter().flat_map(|proof| &proof.verdicts.theorems));
     let left =
         theorems.filter(|(plan, verdict)| verdict.status != TheoremStatus::Proved && is_in_root(&plan.name));
@@ -295,7 +296,7 @@ fn conclusion(inference: InferenceReport<'_>) -> Conclusion {
         [] if status(inference) != ExitStatus::Proved => {
             let errors = run
                 .iter()
-                .flat_map(|run| &run.front.diagnostics)
+                .flat_map(|run| &run.problem.diagnostics)
                 .chain(outcome.iter().flat_map(|it| &it.diagnostics));
             let first = errors
                 .filter(|it| it.severity == lang::diag::Severity::Error)
@@ -423,9 +424,9 @@ struct Change<'a> {
 }
 
 /// Renders the JSON report.
-pub fn render_json(inference: InferenceReport<'_>, front: &Front) -> serde_json::Result<String> {
+pub fn render_json(inference: InferenceReport<'_>, problem: &Problem) -> serde_json::Result<String> {
     let outcome = inference.answer.proof_run().map_or(&inference.answer.model, |run| &run.model);
-    let model = outcome.as_ref().map(|it| crate::record::model::model(front, it));
+    let model = outcome.as_ref().map(|it| crate::record::model::model(problem, it));
     let InferenceReport { file, answer, .. } = inference;
     let module = &answer.module;
     let one = |conjunct: &'_ Conjunct| -> (Option<String>, Vec<String>) {
@@ -495,7 +496,7 @@ pub fn render_model_check_json(file: &str, run: &Run, verdict: &Verdict) -> serd
     let report = Report {
         schema_version: 1,
         file,
-        module: &run.front.ast.name.text,
+        module: &run.problem.ast.name.text,
         exit_code: verdict.status().code(),
         summary: verdict.line(),
         result: if violated.is_some() { RESULTS[2] } else { RESULTS[3] },

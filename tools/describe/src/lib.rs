@@ -25,14 +25,15 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use engine::driver::{Front, Run};
+use audit::run::Run;
 use engine::identity;
 use engine::options::Options;
-use engine::resources::peak_memory;
-use engine::select::glob_of;
 use lang::diag::Diagnostic;
+use problem::Problem;
+use problem::select::glob_of;
 use report::json::{Header, Limits, Memory};
 use report::text::{Printed, Style};
+use resources::usage::peak_memory;
 use vcgen::obligation::{Alternative, ObligationIdx, ProofTree, TheoremPlan};
 use verdict::{Policy, Verdict};
 
@@ -44,7 +45,7 @@ pub struct Request {
     /// State predicates to prove as invariants (`--invariant`).
     pub invariants: Vec<String>,
     /// The definitions that `--init`, `--next`, `--cinit` and `--inv` name.
-    pub apalache: engine::configuration::ApalacheOptions,
+    pub apalache: project::configuration::ApalacheOptions,
     /// The configuration that `--config` names.
     pub config: Option<PathBuf>,
     /// Globs that select the obligations to prove; empty selects all.
@@ -203,8 +204,8 @@ pub fn render(
 }
 
 /// Renders diagnostics of a module.
-pub fn module_diagnostics(front: &Front, diagnostics: &[Diagnostic], style: Style) -> String {
-    report::diagnostics::module_diagnostics(&front.sources, &front.unnamed, diagnostics, style)
+pub fn module_diagnostics(problem: &Problem, diagnostics: &[Diagnostic], style: Style) -> String {
+    report::diagnostics::module_diagnostics(&problem.sources, &problem.unnamed, diagnostics, style)
 }
 
 /// The index among the module's facts (assumptions and theorems) of the theorem whose proof contains an

@@ -126,7 +126,7 @@ impl MutationResults<'_> {
     }
 
     fn sources(&self) -> &SourceMap {
-        &self.subject.run.front.sources
+        &self.subject.run.problem.sources
     }
 }
 
@@ -139,7 +139,7 @@ pub fn list(outcome: &MutationResults<'_>) -> String {
     let _ = writeln!(
         out,
         "{}: {}; skipped {} invalid, {} duplicate",
-        outcome.subject.run.front.file.display(),
+        outcome.subject.run.problem.file.display(),
         counted(outcome.mutants.len(), "mutant"),
         outcome.subject.n_ill_formed,
         outcome.subject.n_duplicates
@@ -259,7 +259,7 @@ pub fn summary_line(outcome: &MutationResults<'_>) -> String {
     };
     format!(
         "{}: {} of {} killed, {}; {} implied, {} invalid, {} duplicate{open}",
-        outcome.subject.run.front.file.display(),
+        outcome.subject.run.problem.file.display(),
         total.killed(),
         counted(total.all(), "mutant"),
         percent(&total),
@@ -355,7 +355,7 @@ fn file<'a>(outcome: &'a MutationResults<'a>) -> File<'a> {
         }
     });
     File {
-        name: outcome.subject.run.front.file.display().to_string(),
+        name: outcome.subject.run.problem.file.display().to_string(),
         proved: outcome.subject.is_proved(),
         mutants: entries.collect(),
         by_role: outcome.by_role().into_iter().map(|(role, tally)| (role.word(), tally)).collect(),

@@ -13,7 +13,7 @@ pub mod overview;
 pub mod texts;
 pub mod tree;
 
-use engine::driver::Run;
+use audit::run::Run;
 use serde::Serialize;
 use verdict::Verdict;
 use verdict::exit::ExitStatus;
@@ -76,13 +76,13 @@ pub fn picture(run: &Run, verdict: &Verdict, request: &Request) -> Picture {
     let stories = finding_view::finding_views(run, verdict, request);
     let tree = tree::tree(run, &mut texts);
     Picture {
-        file: run.front.file.display().to_string(),
-        module: run.front.ast.name.text.clone(),
+        file: run.problem.file.display().to_string(),
+        module: run.problem.ast.name.text.clone(),
         conclusion: Conclusion { sentence: verdict.line(), mood: verdict_class(verdict) },
         figures: overview::statistics(run),
         theorems: overview::theorems(run, verdict),
         stories,
-        notes: run.front.decomposition.iter().flat_map(|it| it.tree.notes.clone()).collect(),
+        notes: run.decomposition.iter().flat_map(|it| it.tree.notes.clone()).collect(),
         matrices: matrix::matrices(run),
         actions: overview::actions(run),
         helps: graphs::conjunct_graphs(run).into_iter().map(|it| it.described(run)).collect(),

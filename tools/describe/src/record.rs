@@ -7,11 +7,12 @@ pub mod obligations;
 mod steps;
 pub mod theorems;
 
-use engine::assumptions::{added_assumptions, declaration};
-use engine::driver::{self, ORIGIN_NOTE, Run, search_status};
-use engine::imported::used_theorems;
-use engine::search::{INFERENCE, OPEN_STEPS};
+use audit::assumptions::{added_assumptions, declaration};
+use audit::run::{Run, search_status};
 use lang::typed::{Fact, FactKind, Inherited};
+use problem::ORIGIN_NOTE;
+use sorted_prover::imported::used_theorems;
+use sorted_prover::search::{INFERENCE, OPEN_STEPS};
 use vcgen::decompose::Decomposition;
 use verdict::Record;
 use verdict::finding::Finding;
@@ -24,7 +25,7 @@ use crate::findings::detailed_findings;
 
 /// The record of a run.
 pub(crate) fn record(run: &Run, request: &Request) -> Record {
-    let front = &run.front;
+    let problem = &run.problem;
     let added = added_assumptions(run).zip(added_notes(run)).map(|(assumption, note)| AddedAssumption {
         declaration: declaration(assumption),
         is_type_premise: assumption.is_type_premise(),
@@ -32,30 +33,26 @@ pub(crate) fn record(run: &Run, request: &Request) -> Record {
     });
     let with_next_step = |it: Finding| Finding { next_step: next_step::of(run, request, &it), ..it };
     Record {
-        file: front.file.clone(),
-        name: front.ast.name.text.clone(),
-        span: front.ast.name.span,
-        sources: front.sources.clone(),
-        unnamed: front.unnamed.clone(),
-        diagnostics: front.diagnostics.clone(),
+        file: problem.file.clone(),
+        name: problem.ast.name.text.clone(),
+        span: problem.ast.name.span,
+        sources: problem.sources.clone(),
+        unnamed: problem.unnamed.clone(),
+        diagnostics: problem.diagnostics.clone(),
         search_status: search_status(run),
-        model: run.model.as_ref().map(|outcome| model::model(front, outcome)),
-        proof: run
-            .proof
-            .as_ref()
-            .zip(front.decomposition.as_ref())
-            .map(|(it, of)| proof(run, it, of, request)),
+        model: run.model.as_ref().map(|outcome| model::model(problem, outcome)),
+        proof: run.proof.as_ref().zip(run.decomposition.as_ref()).map(|(it, of)| proof(run, it, of, request)),
         findings: detailed_findings(run, request).into_iter().map(with_next_step).collect(),
         family: model::family(run),
         added: added.collect(),
         omission: run.omission(),
         caveats: caveats::of(run),
-        steps: front.checked_leaves().iter().map(steps::step).collect(),
-        times: front.times,
+        steps: run.checked_leaves().iter().map(steps::step).collect(),
+        times: problem.times,
     }
 }
 
-fn proof(run: &Run, proof: &driver::Proof, decomposition: &Decomposition, request: &Request) -> Proof {
+fn proof(run: &Run, proof: &audit::run::Proof, decomposition: &Decomposition, request: &Request) -> Proof {
     let (tree, facts, verdicts) = (&decomposition.tree, &decomposition.program.module.facts, &proof.verdicts);
     let checks = verdicts.checks.iter().map(|check| Check {
         kind: check.kind.name(),
@@ -92,7 +89,7 @@ fn proof(run: &Run, proof: &driver::Proof, decomposition: &Decomposition, reques
         implicit: assumed_sorts(run),
         withheld: withheld_assumptions(run),
         imports: imports(proof, decomposition),
-        n_proof_lines: studies::size::size(&run.front).proof,
+        n_proof_lines: studies::size::size(&run.problem).proof,
         recheck: proof.recheck.as_ref().map(|results| obligations::recheck(results, tree)),
     }
 }
@@ -110,7 +107,7 @@ fn note(text: &str) -> Note {
     Note { kind, text: text.to_owned() }
 }
 
-fn imports(proof: &driver::Proof, decomposition: &Decomposition) -> Vec<Import> {
+fn imports(proof: &audit::run::Proof, decomposition: &Decomposition) -> Vec<Import> {
     let used = used_theorems(decomposition, &proof.attempts);
     let used = used.iter().map(|position| &decomposition.program.module.inherited[*position]);
     let imports = proof.imports.iter().map(|(module, other)| Import {
@@ -124,7 +121,7 @@ fn imports(proof: &driver::Proof, decomposition: &Decomposition) -> Vec<Import> 
 }
 
 /// Problems of the run as a whole, which have no source location.
-fn run_level_problems(proof: &driver::Proof) -> Vec<String> {
+fn run_level_problems(proof: &audit::run::Proof) -> Vec<String> {
     let mut remarks: Vec<String> =
         proof.verdicts.internal.iter().map(|problem| format!("internal error: {problem}")).collect();
     remarks.extend(proof.verdicts.unfinished.iter().map(ToString::to_string));

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Run;
+use audit::run::Run;
 use lang::diag::Diagnostic;
 use report::text::Style;
 use report::{json, schema_enums};
@@ -44,7 +44,8 @@ impl VacuityRun {
             | VacuityResult::AlreadyReported
             | VacuityResult::Inconclusive(_) => None,
         });
-        let mut findings: Vec<Diagnostic> = self.run.front.diagnostics.iter().cloned().chain(found).collect();
+        let mut findings: Vec<Diagnostic> =
+            self.run.problem.diagnostics.iter().cloned().chain(found).collect();
         findings.sort_by_key(Diagnostic::sort_key);
         findings
     }
@@ -89,11 +90,11 @@ fn is_found(answer: &VacuityResult) -> bool {
 pub fn render_text(checked: &[VacuityRun], style: Style) -> String {
     let one = |checked: &VacuityRun| {
         let mut out = String::new();
-        let front = &checked.run.front;
+        let problem = &checked.run.problem;
         if style.detail > 0 {
-            out.push_str(&module_diagnostics(front, &checked.findings(), style));
+            out.push_str(&module_diagnostics(problem, &checked.findings(), style));
             if checked.run.proof.is_some() {
-                let _ = writeln!(out, "{}: module {}\n", front.file.display(), front.ast.name.text);
+                let _ = writeln!(out, "{}: module {}\n", problem.file.display(), problem.ast.name.text);
                 write_table(&mut out, &checked.rows, style);
             }
         }
@@ -101,7 +102,7 @@ pub fn render_text(checked: &[VacuityRun], style: Style) -> String {
             let _ = writeln!(out, "internal error: {problem}");
         }
         let _ = writeln!(out, "{}", checked.verdict_line());
-        front.unnamed.describe(&out)
+        problem.unnamed.describe(&out)
     };
     checked.iter().map(one).collect::<Vec<_>>().join("\n")
 }
@@ -178,10 +179,10 @@ pub fn render_short(checked: &[VacuityRun]) -> String {
             let _ = writeln!(
                 out,
                 "{}",
-                report::diagnostics::format_diagnostic(&checked.run.front.sources, &finding)
+                report::diagnostics::format_diagnostic(&checked.run.problem.sources, &finding)
             );
         }
-        let file = checked.run.front.file.display();
+        let file = checked.run.problem.file.display();
         for row in &checked.rows {
             if let VacuityResult::Inconclusive(why) = &row.result {
                 let _ = writeln!(out, "{file}: inconclusive: {} ({}): {why}", row.subject, row.kind.title());
@@ -191,7 +192,7 @@ pub fn render_short(checked: &[VacuityRun]) -> String {
             let _ = writeln!(out, "{file}: internal error: {problem}");
         }
         let _ = writeln!(out, "{file}: {}", checked.verdict_line());
-        checked.run.front.unnamed.describe(&out)
+        checked.run.problem.unnamed.describe(&out)
     };
     checked.iter().map(one).collect()
 }
@@ -240,12 +241,12 @@ struct Check<'a> {
 pub fn json(checked: &[VacuityRun], status: ExitStatus) -> serde_json::Result<String> {
     let findings: Vec<Vec<Diagnostic>> = checked.iter().map(VacuityRun::findings).collect();
     let modules = checked.iter().zip(&findings).map(|(checked, findings)| {
-        let front = &checked.run.front;
+        let problem = &checked.run.problem;
         Module {
-            file: front.file.display().to_string(),
-            name: &front.ast.name.text,
+            file: problem.file.display().to_string(),
+            name: &problem.ast.name.text,
             exit_code: checked.exit().code(),
-            diagnostics: findings.iter().map(|it| json::message(&front.sources, it)).collect(),
+            diagnostics: findings.iter().map(|it| json::message(&problem.sources, it)).collect(),
             remarks: checked.internal_errors().collect(),
             checks: checked.rows.iter().map(check).collect(),
         }

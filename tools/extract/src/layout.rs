@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::driver::Front;
 use lang::resolve::UnparsedNames;
 use lang::resolved;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Time, VariableId};
+use problem::Problem;
 
 use crate::inline::{Inliner, assignment, element_sort, equation, is_variable, variables, visit};
 use crate::spec::Specification;
@@ -42,8 +42,8 @@ pub(crate) struct Initialized {
 }
 
 impl Layout {
-    pub(crate) fn infer(terms: &Inliner<'_>, spec: &Specification, front: &Front) -> Outcome<Self> {
-        let mut declared = declarations(front)?;
+    pub(crate) fn infer(terms: &Inliner<'_>, spec: &Specification, problem: &Problem) -> Outcome<Self> {
+        let mut declared = declarations(problem)?;
         let initial: BTreeMap<VariableId, &Expr> = spec.initial.iter().filter_map(initialization).collect();
         let read = read_variables(spec);
         let networks = declared.remove("network").unwrap_or_else(|| possible_networks(terms, spec, &read));
@@ -214,7 +214,7 @@ impl SetChange {
 }
 
 /// The variables of each field of [`DECLARATION`]. No theorem mentions it, so it has no typed tree.
-fn declarations(front: &Front) -> Outcome<BTreeMap<String, BTreeSet<VariableId>>> {
+fn declarations(problem: &Problem) -> Outcome<BTreeMap<String, BTreeSet<VariableId>>> {
     fn collect(module: &resolved::Module, expr: &resolved::Expr, found: &mut BTreeSet<VariableId>) {
         match &expr.kind {
             resolved::ExprKind::Variable(id, _) => found.extend([*id]),
@@ -224,7 +224,7 @@ fn declarations(front: &Front) -> Outcome<BTreeMap<String, BTreeSet<VariableId>>
             kind => kind.for_each_child(|child| collect(module, child, found)),
         }
     }
-    let module = lang::resolve::resolve(&front.ast, &front.library, UnparsedNames::default()).value;
+    let module = lang::resolve::resolve(&problem.ast, &problem.library, UnparsedNames::default()).value;
     let Some(def) = module.defs.iter().find(|def| def.name == DECLARATION) else {
         return Ok(BTreeMap::new());
     };

@@ -21,12 +21,13 @@ mod theorems;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use engine::driver::{self, Front, Run, Until};
-use engine::load::LoadedModule;
+use audit::run::Run;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
+use problem::Problem;
+use problem::source::Source;
+use sorted_prover::decomposed::{Decomposed, PLAIN, decompose};
 use verdict::theorem::TheoremStatus;
-use verdict::times::StageTimes;
 
 use crate::inline::Inliner;
 use crate::layout::Layout;
@@ -72,7 +73,7 @@ impl Extraction {
     /// An error for each locality theorem that a run has not proved. If `may_assume`, a proof may depend on
     /// theorems that the run did not select.
     pub fn unproved_locality(&self, run: &Run, may_assume: bool) -> Vec<Diagnostic> {
-        let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+        let plans = run.decomposition.iter().flat_map(|it| &it.tree.theorems);
         let verdicts = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
         let proved: Vec<&str> = (plans.zip(verdicts))
             .filter(|(_, it)| {
@@ -94,24 +95,24 @@ impl Extraction {
 
 /// Extracts a module. Returns it with its locality theorems, ready to be proved; or, without an extraction,
 /// with the errors that prevent one.
-pub fn extract(file: &Path, mut loaded: LoadedModule, options: &Options) -> (Front, Option<Extraction>) {
-    let mut front = driver::front(file, loaded.clone(), StageTimes::default(), Until::Typed);
-    if front.has_errors() {
-        return (front, None);
+pub fn extract(file: &Path, mut source: Source, options: &Options) -> (Decomposed, Option<Extraction>) {
+    let mut problem = problem::pose(file, source.clone());
+    if problem.has_errors() {
+        return (problem.into(), None);
     }
-    let extraction = match translate(&front, options) {
+    let extraction = match translate(&problem, options) {
         Ok(extraction) => extraction,
         Err(error) => {
-            front.diagnostics.push(*error);
-            return (front, None);
+            problem.diagnostics.push(*error);
+            return (problem.into(), None);
         }
     };
     let text = extraction.locality.module();
-    let added = loaded.sources.add("the locality theorems", text.as_str());
+    let added = source.module.sources.add("the locality theorems", text.as_str());
     let parsed = lang::parse::parse(added, &text);
-    loaded.root.units.extend(parsed.value.units);
-    loaded.diagnostics.extend(parsed.diagnostics);
-    (driver::front(file, loaded, StageTimes::default(), Until::Obligations), Some(extraction))
+    source.module.root.units.extend(parsed.value.units);
+    source.module.diagnostics.extend(parsed.diagnostics);
+    (decompose(problem::pose(file, source), PLAIN), Some(extraction))
 }
 
 /// The result of a stage, which stops at the first error.
@@ -132,12 +133,12 @@ impl System<'_> {
     }
 }
 
-fn translate(front: &Front, options: &Options) -> Outcome<Extraction> {
-    let typed = front.typed.clone().expect("a module without errors has sorts");
-    let mut terms = Inliner { module: typed, sources: &front.sources };
-    let selected = theorems::select_specification(front, &terms.module, options.specification.as_deref())?;
+fn translate(problem: &Problem, options: &Options) -> Outcome<Extraction> {
+    let typed = problem.typed.clone().expect("a module without errors has sorts");
+    let mut terms = Inliner { module: typed, sources: &problem.sources };
+    let selected = theorems::select_specification(problem, &terms.module, options.specification.as_deref())?;
     let specification = Specification::new(&mut terms, &selected)?;
-    let layout = Layout::infer(&terms, &specification, front)?;
+    let layout = Layout::infer(&terms, &specification, problem)?;
     let (mut actions, mut omitted) = (Vec::new(), Vec::new());
     for disjunct in &specification.disjuncts {
         match plan::plan_action(&mut terms, &layout, disjunct)? {
@@ -149,7 +150,7 @@ fn translate(front: &Front, options: &Options) -> Outcome<Extraction> {
     let locality = locality::state_theorems(&mut system)?;
     removal::require_one_owner(&system)?;
 
-    let rust::Crate { mut files, obstacle } = rust::generate_crate(&system, &locality, front, options)?;
+    let rust::Crate { mut files, obstacle } = rust::generate_crate(&system, &locality, problem, options)?;
     files.push(("locality.tla".to_owned(), locality.module()));
     let mut summary = summarize(&system, &omitted);
     summary.extend(obstacle.map(|reason| format!("no simulation: {reason}\n")));

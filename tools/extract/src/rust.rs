@@ -10,9 +10,9 @@ mod types;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use engine::driver::Front;
 use lang::source::Span;
 use lang::typed::{ConstantId, FactKind};
+use problem::Problem;
 
 use self::names::{Names, snake_case};
 use self::types::Types;
@@ -71,7 +71,7 @@ pub(crate) struct Crate {
 pub(crate) fn generate_crate(
     system: &System<'_>,
     locality: &Locality,
-    front: &Front,
+    problem: &Problem,
     options: &Options,
 ) -> Outcome<Crate> {
     let module = &system.terms.module;
@@ -112,7 +112,7 @@ pub(crate) fn generate_crate(
     }
 
     let name = snake_case(&module.name);
-    let instance = instance::generate_instance(&mut shared, &names, front, &name)
+    let instance = instance::generate_instance(&mut shared, &names, problem, &name)
         .map_err(|reason| format!("{reason}; give the constants small values in a configuration"));
     let obstacle = instance.clone().err();
 

@@ -1,9 +1,9 @@
 //! Selects the specification to extract, and checks that the theorems of the module are about it.
 
-use engine::driver::Front;
 use lang::print_typed;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, Time};
+use problem::Problem;
 use vcgen::expr::any_reachable;
 
 use crate::spec::{HELP, is_fairness};
@@ -14,14 +14,14 @@ pub(crate) const DEFAULT_NAME: &str = "Spec";
 
 /// The specification with this name. Without one it is `Spec`, unless the configuration's properties are about
 /// another, such as its `INIT` and `NEXT`; or else that of the first theorem that has one.
-pub(crate) fn select_specification(front: &Front, module: &Module, name: Option<&str>) -> Outcome<Expr> {
+pub(crate) fn select_specification(problem: &Problem, module: &Module, name: Option<&str>) -> Outcome<Expr> {
     let wanted = name.unwrap_or(DEFAULT_NAME);
     let mut operators = module.operators.iter_enumerated();
     let named = operators.find(|(_, it)| it.name == wanted && it.params.is_empty());
     let named =
         named.map(|(id, it)| Expr::new(ExprKind::Apply(id, Vec::new(), Time::Now), Sort::Bool, it.span));
 
-    let config = front.model.as_ref().map(|model| &model.configuration().config);
+    let config = problem.model.as_ref().map(|model| &model.configuration().config);
     let properties = || config.iter().flat_map(|config| config.invariants.iter().chain(&config.properties));
     let theorems = || module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
     let is_configured = |fact: &&Fact| properties().any(|property| property.text == fact.name);
@@ -34,19 +34,19 @@ pub(crate) fn select_specification(front: &Front, module: &Module, name: Option<
         (None, configured) => configured.or_else(|| theorems().find_map(|it| premise(module, it))).cloned(),
     };
     let selected = selected.ok_or_else(|| {
-        not_executable(format!("no theorem mentions `{wanted}`"), front.ast.name.span, HELP)
+        not_executable(format!("no theorem mentions `{wanted}`"), problem.ast.name.span, HELP)
     })?;
-    require_theorems_about(front, module, &selected)?;
+    require_theorems_about(problem, module, &selected)?;
     Ok(selected)
 }
 
 /// Fails unless the properties that will be proved are about this specification: those of the configuration if
 /// there are any, and in any case some theorem.
-fn require_theorems_about(front: &Front, module: &Module, specification: &Expr) -> Outcome<()> {
+fn require_theorems_about(problem: &Problem, module: &Module, specification: &Expr) -> Outcome<()> {
     let name = print_typed::expr(module, specification);
     let is_about = |fact: &Fact| premise(module, fact).is_some_and(|it| includes(module, specification, it));
     let theorems = || module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem);
-    let config = front.model.as_ref().map(|model| &model.configuration().config);
+    let config = problem.model.as_ref().map(|model| &model.configuration().config);
     let configured = config.iter().flat_map(|config| config.invariants.iter().chain(&config.properties));
     for property in configured {
         if theorems().any(|fact| fact.name == property.text && !is_about(fact)) {

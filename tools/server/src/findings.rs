@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use engine::driver::Front;
 use gen_lsp_types::{Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Location, Message};
 use lang::diag::{self, Severity};
 use lang::source::{FileId, SourceMap, Span};
+use problem::Problem;
 use verdict::finding::Finding;
 
 use crate::documents::Documents;
@@ -15,14 +15,14 @@ use crate::positions::range;
 const SOURCE: &str = "paxprove";
 
 /// Converts a finding of a proof.
-pub(crate) fn finding(front: &Front, documents: &Documents, found: &Finding) -> Diagnostic {
+pub(crate) fn finding(problem: &Problem, documents: &Documents, found: &Finding) -> Diagnostic {
     // Show counterexamples in full, because an editor has no way to request more detail.
-    convert(front, documents, &found.flattened(true), found.is_defect)
+    convert(problem, documents, &found.flattened(true), found.is_defect)
 }
 
 /// Converts a diagnostic about the text of a module.
-pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Diagnostic) -> Diagnostic {
-    convert(front, documents, found, front.defects.contains(found))
+pub(crate) fn diagnostic(problem: &Problem, documents: &Documents, found: &diag::Diagnostic) -> Diagnostic {
+    convert(problem, documents, found, problem.defects.contains(found))
 }
 
 /// Converts a diagnostic for display in the root module. One that belongs to another module is shown at the
@@ -31,13 +31,13 @@ pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Dia
 /// An error is shown as one only if it `is_defect`, which shows that the module is invalid or false. Any other may be a
 /// limit of the prover, and is shown as a warning.
 pub(crate) fn convert(
-    front: &Front,
+    problem: &Problem,
     documents: &Documents,
     found: &diag::Diagnostic,
     is_defect: bool,
 ) -> Diagnostic {
-    let (sources, root) = (&front.sources, front.ast.name.span);
-    let found = front.unnamed.describe_diagnostic(found);
+    let (sources, root) = (&problem.sources, problem.ast.name.span);
+    let found = problem.unnamed.describe_diagnostic(found);
 
     let is_here = found.primary.span.file == root.file;
     let at = if is_here { found.primary.span } else { root };

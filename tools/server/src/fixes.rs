@@ -1,12 +1,12 @@
 //! Quick fixes: edits that apply a diagnostic's suggestion, where there is only one way to do so.
 
-use engine::driver::Front;
 use gen_lsp_types::{Position, Range, TextEdit};
 use lang::ast::{self, ExprKind, UnitKind};
 use lang::diag::{Checked, Diagnostic};
 use lang::source::Span;
 use lang::typed::FactKind;
-use vcgen::decompose::Decomposition;
+use problem::Problem;
+use vcgen::decompose::{Decomposition, Extras};
 use vcgen::step_limit::StepLimit;
 
 use crate::positions::{position, range};
@@ -19,10 +19,10 @@ pub(crate) struct Fix {
 
 /// The warnings about the theorems of a module and their specifications. No obligation is derived, since those of a large
 /// model take minutes.
-pub(crate) fn warnings(front: &Front) -> Vec<Diagnostic> {
-    let Some(module) = &front.typed else { return Vec::new() };
+pub(crate) fn warnings(problem: &Problem) -> Vec<Diagnostic> {
+    let Some(module) = &problem.typed else { return Vec::new() };
     let Checked { value: mut decomposition, mut diagnostics } =
-        Decomposition::new(module, StepLimit::default(), front.extras);
+        Decomposition::new(module, StepLimit::default(), Extras::default());
 
     for fact in (0..module.facts.len()).filter(|it| module.facts[*it].kind == FactKind::Theorem) {
         decomposition.subjects(fact);
@@ -34,22 +34,22 @@ pub(crate) fn warnings(front: &Front) -> Vec<Diagnostic> {
 }
 
 /// The quick fix for a diagnostic, if there is one.
-pub(crate) fn fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
+pub(crate) fn fix(problem: &Problem, found: &Diagnostic) -> Option<Fix> {
     match found.code.0 {
-        "no-next-value" => add_unchanged_fix(front, found),
-        "initial-claim" => Some(add_always_fix(front, found.primary.span)),
+        "no-next-value" => add_unchanged_fix(problem, found),
+        "initial-claim" => Some(add_always_fix(problem, found.primary.span)),
         _ => None,
     }
 }
 
 /// Adds `UNCHANGED x` to an action that leaves `x'` unconstrained.
 #[expect(clippy::wildcard_enum_match_arm, reason = "to other forms a conjunct cannot be added at the end")]
-fn add_unchanged_fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
+fn add_unchanged_fix(problem: &Problem, found: &Diagnostic) -> Option<Fix> {
     let added = found.help.as_ref()?.split('`').nth(1).filter(|text| text.starts_with("UNCHANGED "))?;
     let mut spans = std::iter::once(found.primary.span).chain(found.secondary.iter().map(|label| label.span));
-    let action = spans.find_map(|span| enclosing_action(front, span))?;
-    let end = end_of(front, action.body.span);
-    let text = &front.sources.files[end.file].text;
+    let action = spans.find_map(|span| enclosing_action(problem, span))?;
+    let end = end_of(problem, action.body.span);
+    let text = &problem.sources.files[end.file].text;
     let column = match action.body.kind.as_ref() {
         // Align with the other items of the list.
         ExprKind::Junction { conjunction: true, .. } => {
@@ -72,9 +72,9 @@ fn add_unchanged_fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
 
 /// The definition of the action whose name is at a span.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other declarations are no actions")]
-fn enclosing_action(front: &Front, at: Span) -> Option<&ast::OperatorDef> {
-    let named = front.sources.text(at).split('(').next().unwrap_or_default().trim();
-    front.ast.units.iter().find_map(|unit| match &unit.kind {
+fn enclosing_action(problem: &Problem, at: Span) -> Option<&ast::OperatorDef> {
+    let named = problem.sources.text(at).split('(').next().unwrap_or_default().trim();
+    problem.ast.units.iter().find_map(|unit| match &unit.kind {
         UnitKind::Operator(definition)
             if definition.name.text == named && definition.name.span.file == at.file =>
         {
@@ -85,20 +85,20 @@ fn enclosing_action(front: &Front, at: Span) -> Option<&ast::OperatorDef> {
 }
 
 /// The end of a span, excluding trailing whitespace.
-fn end_of(front: &Front, span: Span) -> Span {
-    let blank = front.sources.text(span).len() - front.sources.text(span).trim_end().len();
+fn end_of(problem: &Problem, span: Span) -> Span {
+    let blank = problem.sources.text(span).len() - problem.sources.text(span).trim_end().len();
     let end = span.end - u32::try_from(blank).unwrap_or_default();
     Span { start: end, end, ..span }
 }
 
 /// Inserts `[]` before a property.
-fn add_always_fix(front: &Front, claim: Span) -> Fix {
-    let Range { start, end } = range(&front.sources, claim);
+fn add_always_fix(problem: &Problem, claim: Span) -> Fix {
+    let Range { start, end } = range(&problem.sources, claim);
     let insert = |at: Position, text: &str| TextEdit {
         range: Range { start: at, end: at },
         new_text: text.to_owned(),
     };
-    let is_simple = front.sources.text(claim).chars().all(|it| it.is_alphanumeric() || "_!()".contains(it));
+    let is_simple = problem.sources.text(claim).chars().all(|it| it.is_alphanumeric() || "_!()".contains(it));
     let edits =
         if is_simple { vec![insert(start, "[]")] } else { vec![insert(start, "[]("), insert(end, ")")] };
     Fix { title: "Add `[]` to state the property as an invariant".to_owned(), edits }

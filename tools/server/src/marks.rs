@@ -7,18 +7,21 @@
 
 use std::collections::BTreeMap;
 
+use audit::run::{Proof, Run};
+use audit::statuses::ObligationVerdict;
 use describe::conjuncts::Explained;
 use describe::findings;
 use describe::picture::texts::declaration;
-use engine::conjuncts::{Answer, Judgment, Origin};
-use engine::driver::{Front, Proof, Run};
-use engine::statuses::ObligationVerdict;
-use engine::written::{CheckedLeaf, LeafAnswer};
+use engine::conjuncts::Judgment;
 use gen_lsp_types::{Location, Position, Range, Uri};
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::FactKind;
+use problem::Problem;
+use problem::ledger::GoalId;
+use problem::written::{CheckedLeaf, LeafAnswer};
 use serde::Serialize;
+use sorted_prover::answers::{Answer, Origin};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
 use verdict::Verdict;
@@ -167,16 +170,16 @@ pub(crate) fn at(marks: &[Mark], position: Position) -> Option<&Mark> {
 }
 
 /// The in-progress marks for a module's theorems when a proof starts.
-pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
-    let file = front.ast.name.span.file;
-    let facts = front.typed.iter().flat_map(|it| &it.facts);
+pub(crate) fn pending_marks(problem: &Problem) -> Vec<Mark> {
+    let file = problem.ast.name.span.file;
+    let facts = problem.typed.iter().flat_map(|it| &it.facts);
     let theorems = facts.filter(|it| it.kind == FactKind::Theorem && it.root && it.span.file == file);
     let mark = |span, name: &str| Mark {
-        range: range(&front.sources, span),
-        whole: range(&front.sources, declaration(front, span).unwrap_or(span)),
+        range: range(&problem.sources, span),
+        whole: range(&problem.sources, declaration(problem, span).unwrap_or(span)),
         status: Status::Progress,
         kind: THEOREM,
-        hover: front.unnamed.describe(&format!("`{name}` is being proved")),
+        hover: problem.unnamed.describe(&format!("`{name}` is being proved")),
         parts: Vec::new(),
     };
     theorems.map(|it| mark(it.span, &it.name)).collect()
@@ -184,7 +187,7 @@ pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
 
 /// The marks for the result of a proof.
 pub(crate) fn marks(run: &Run, judged: &Verdict) -> Vec<Mark> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let maker = MarkBuilder { run, proof, decomposition };
@@ -202,21 +205,21 @@ pub(crate) fn marks(run: &Run, judged: &Verdict) -> Vec<Mark> {
             by_span.entry((conjunct.span, CONJUNCT)).or_default().extend(needed.copied());
         }
     }
-    let file = run.front.ast.name.span.file;
+    let file = run.problem.ast.name.span.file;
     for ((span, kind), obligations) in by_span {
         if span.file == file && !obligations.is_empty() {
-            marks.push(maker.mark(span, kind, &obligations));
+            marks.push(maker.mark(span, kind, &obligations, &[]));
         }
     }
-    let leaves = run.front.checked_leaves().iter().filter(|it| it.span.file == file && !it.path.is_empty());
+    let leaves = run.checked_leaves().iter().filter(|it| it.span.file == file && !it.path.is_empty());
     marks.extend(
-        leaves.filter(|it| !(it.is_condition && it.answer.holds())).map(|it| of_step(&run.front, it)),
+        leaves.filter(|it| !(it.is_condition && it.answer.holds())).map(|it| of_step(&run.problem, it)),
     );
     marks.sort_by_key(|mark| mark.range);
     marks
 }
 
-fn of_step(front: &Front, leaf: &CheckedLeaf) -> Mark {
+fn of_step(problem: &Problem, leaf: &CheckedLeaf) -> Mark {
     let status = if leaf.answer.holds() {
         Status::Proved
     } else if leaf.answer == LeafAnswer::Omitted {
@@ -224,7 +227,8 @@ fn of_step(front: &Front, leaf: &CheckedLeaf) -> Mark {
     } else {
         Status::Failed
     };
-    let (at, hover) = (range(&front.sources, leaf.span), format!("`{}`: {}", leaf.path, leaf.answer.name()));
+    let (at, hover) =
+        (range(&problem.sources, leaf.span), format!("`{}`: {}", leaf.path, leaf.answer.name()));
     Mark { range: at, whole: at, status, kind: STEP, hover, parts: Vec::new() }
 }
 
@@ -233,7 +237,7 @@ pub(crate) fn of_conjuncts(Judgment { run, judged, .. }: &Judgment) -> (Vec<Mark
     let (mut marks, mut diagnostics) = (Vec::new(), Vec::new());
     for conjunct in judged.iter().filter(|it| it.origin == Origin::Definition) {
         let explained = Explained::of(run, conjunct);
-        let hover = run.front.unnamed.describe(&format!("`{}`: {}", conjunct.name, explained.headline()));
+        let hover = run.problem.unnamed.describe(&format!("`{}`: {}", conjunct.name, explained.headline()));
 
         let code = match conjunct.answer {
             Answer::Violated(_) | Answer::False(_) => Some(Code("violated")),
@@ -247,7 +251,7 @@ pub(crate) fn of_conjuncts(Judgment { run, judged, .. }: &Judgment) -> (Vec<Mark
         diagnostics
             .extend(code.map(|code| explained.evidence.into_iter().fold(warning(code), Diagnostic::note)));
 
-        let at = range(&run.front.sources, conjunct.span);
+        let at = range(&run.problem.sources, conjunct.span);
         let status = if code.is_some() { Status::Failed } else { Status::Proved };
         marks.push(Mark { range: at, whole: at, status, kind: CONJUNCT, hover, parts: Vec::new() });
     }
@@ -262,14 +266,14 @@ struct MarkBuilder<'r> {
 
 impl MarkBuilder<'_> {
     fn theorems(&self, judged: &Verdict) -> Vec<Mark> {
-        let file = self.run.front.ast.name.span.file;
+        let file = self.run.problem.ast.name.span.file;
         let all = self.decomposition.tree.theorems.iter().zip(&self.proof.verdicts.theorems);
         let root_plans =
             all.zip(judged.theorems()).filter(|((plan, _), _)| plan.root && plan.span.file == file);
         root_plans
             .map(|((plan, verdict), theorem)| {
                 let needed: Vec<ObligationIdx> = verdict.needed.iter().copied().collect();
-                let mark = self.mark(plan.span, THEOREM, &needed);
+                let mark = self.mark(plan.span, THEOREM, &needed, &verdict.goals);
                 let status = match &verdict.status {
                     TheoremStatus::Proved if judged.counts(theorem) => Status::Proved,
                     TheoremStatus::Assumed => Status::Omitted,
@@ -287,22 +291,26 @@ impl MarkBuilder<'_> {
                 let is_refused = verdict.status == TheoremStatus::Proved && status != Status::Proved;
                 let rest = if is_refused { ", but the kernel does not confirm the proof" } else { "" };
                 let hover =
-                    self.run.front.unnamed.describe(&format!("`{}`: {}{rest}", plan.name, mark.hover));
+                    self.run.problem.unnamed.describe(&format!("`{}`: {}{rest}", plan.name, mark.hover));
                 Mark { status, hover, ..mark }
             })
             .collect()
     }
 
-    fn mark(&self, span: Span, kind: &'static str, obligations: &[ObligationIdx]) -> Mark {
-        let mut parts: Vec<Part> = obligations.iter().map(|idx| self.part(*idx)).collect();
+    fn mark(&self, span: Span, kind: &'static str, obligations: &[ObligationIdx], goals: &[GoalId]) -> Mark {
+        let mut parts: Vec<Part> = obligations.iter().map(|idx| self.obligation(*idx)).collect();
+        let verdicts = &self.proof.verdicts;
+        let goals = goals.iter().map(|goal| &verdicts.kernel.goals[*goal]);
+        parts
+            .extend(goals.map(|it| self.part(&it.id, it.goal.span, Some(&verdicts.of_goal(it)), Vec::new())));
         parts.sort_by_key(|part| part.status);
         let n_proved = parts.iter().filter(|part| part.status == Status::Proved).count();
         let count = format!("{n_proved} of {} obligations proved", parts.len());
-        let front = &self.run.front;
-        let whole = if kind == CONJUNCT { None } else { declaration(front, span) };
+        let problem = &self.run.problem;
+        let whole = if kind == CONJUNCT { None } else { declaration(problem, span) };
         Mark {
-            range: range(&front.sources, span),
-            whole: range(&front.sources, whole.unwrap_or(span)),
+            range: range(&problem.sources, span),
+            whole: range(&problem.sources, whole.unwrap_or(span)),
             status: parts.iter().map(|part| part.status).min().unwrap_or(Status::Proved),
             kind,
             hover: if kind == CONJUNCT { format!("{}; {count}", self.answer(obligations)) } else { count },
@@ -331,9 +339,22 @@ impl MarkBuilder<'_> {
         }
     }
 
-    fn part(&self, idx: ObligationIdx) -> Part {
+    fn obligation(&self, idx: ObligationIdx) -> Part {
         let obligation = &self.decomposition.tree.obligations[idx];
         let verdict = self.proof.verdicts.obligations.get(&idx);
+        let counterexample = verdict.and_then(|verdict| {
+            findings::obligation_counterexample(self.run, self.decomposition, idx, verdict)
+        });
+        self.part(
+            &obligation.id,
+            obligation.span,
+            verdict,
+            counterexample.map_or_default(|it| it.to_notes(true)),
+        )
+    }
+
+    /// The part for an obligation or a goal of the kernel, with the notes of its counterexample.
+    fn part(&self, id: &str, span: Span, verdict: Option<&ObligationVerdict>, notes: Vec<String>) -> Part {
         let (status, reason) = match verdict {
             Some(ObligationVerdict::Proved(_)) => (Status::Proved, None),
             Some(ObligationVerdict::Refuted(_)) => {
@@ -349,29 +370,21 @@ impl MarkBuilder<'_> {
             ) => (Status::Failed, Some("not proved".to_owned())),
             None => (Status::Pending, None),
         };
-        let claim = self.run.front.sources.text(obligation.span);
-        let counterexample = verdict
-            .and_then(|verdict| {
-                findings::obligation_counterexample(self.run, self.decomposition, idx, verdict)
-            })
-            .map(|counterexample| counterexample.to_notes(true));
+        let claim = self.run.problem.sources.text(span);
         // This is the only field in which the extension preserves line breaks.
-        let normalized = counterexample
-            .into_iter()
-            .flatten()
-            .fold(format!("{}: {claim}", obligation.id), |text, note| text + "\n\n" + &note);
+        let normalized = notes.into_iter().fold(format!("{id}: {claim}"), |text, note| text + "\n\n" + &note);
         let result = Outcome {
             prover: "paxprove",
             meth: "",
             status,
-            reason: reason.map(|it| self.run.front.unnamed.describe(&it)),
+            reason: reason.map(|it| self.run.problem.unnamed.describe(&it)),
             obligation: (status == Status::Failed).then(|| claim.to_owned()),
         };
         Part {
             role: "main",
-            range: range(&self.run.front.sources, obligation.span),
+            range: range(&self.run.problem.sources, span),
             status,
-            normalized: self.run.front.unnamed.describe(&normalized),
+            normalized: self.run.problem.unnamed.describe(&normalized),
             results: vec![result],
         }
     }

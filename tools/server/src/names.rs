@@ -4,15 +4,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::driver::Front;
 use gen_lsp_types::{CompletionItem, CompletionItemKind, DocumentSymbol, SymbolKind};
 use lang::ast::{self, UnitKind};
 use lang::pluscal::{Origins, editing};
-use lang::print_typed;
 use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::Module;
 use lang::source::{FileId, SourceMap, Span};
-use lang::typed;
+use lang::{print_typed, typed};
+use problem::Problem;
 
 use crate::index::{Index, Use};
 use crate::positions::range;
@@ -39,11 +38,11 @@ pub(crate) fn is_name(text: &str) -> bool {
 
 impl Names {
     /// Indexes an analyzed module, which may have errors.
-    pub(crate) fn of(front: &Front) -> Self {
-        let module = resolve(&front.ast, &front.library, UnparsedNames::default()).value;
+    pub(crate) fn of(problem: &Problem) -> Self {
+        let module = resolve(&problem.ast, &problem.library, UnparsedNames::default()).value;
         Self {
             module,
-            uses: occurrences(&front.sources, &Index::new(&front.ast, &front.library), &front.ast),
+            uses: occurrences(&problem.sources, &Index::new(&problem.ast, &problem.library), &problem.ast),
         }
     }
 
@@ -62,11 +61,16 @@ impl Names {
 
     /// The hover text for the name at a byte offset: its definition, and its sort if sort inference
     /// succeeded.
-    pub(crate) fn hover_text(&self, front: &Front, file: FileId, offset: usize) -> Option<(Span, String)> {
+    pub(crate) fn hover_text(
+        &self,
+        problem: &Problem,
+        file: FileId,
+        offset: usize,
+    ) -> Option<(Span, String)> {
         let Use { at, declared } = self.at(file, offset)?;
-        let modules = front.library.iter().chain([&front.ast]);
-        let text = declaration_text(&front.sources, modules, declared);
-        let sort = front.typed.as_ref().and_then(|typed| sort_of(typed, declared));
+        let modules = problem.library.iter().chain([&problem.ast]);
+        let text = declaration_text(&problem.sources, modules, declared);
+        let sort = problem.typed.as_ref().and_then(|typed| sort_of(typed, declared));
         let sort = sort.map_or_default(|sort| format!("\n\n{sort}"));
         Some((at, text + &sort))
     }
@@ -168,13 +172,13 @@ fn sort_of(typed: &typed::Module, declared: Span) -> Option<String> {
 }
 
 /// The outline of a module's declarations.
-pub(crate) fn outline(front: &Front) -> Vec<DocumentSymbol> {
-    front.ast.units.iter().flat_map(|unit| symbols(front, unit)).collect()
+pub(crate) fn outline(problem: &Problem) -> Vec<DocumentSymbol> {
+    problem.ast.units.iter().flat_map(|unit| symbols(problem, unit)).collect()
 }
 
 #[expect(deprecated, reason = "the type has a deprecated field")]
-fn symbols(front: &Front, unit: &ast::Unit) -> Vec<DocumentSymbol> {
-    if unit.span.file != front.ast.name.span.file {
+fn symbols(problem: &Problem, unit: &ast::Unit) -> Vec<DocumentSymbol> {
+    if unit.span.file != problem.ast.name.span.file {
         return Vec::new();
     }
     let symbol = |name: &ast::Name, kind: SymbolKind| DocumentSymbol {
@@ -183,8 +187,8 @@ fn symbols(front: &Front, unit: &ast::Unit) -> Vec<DocumentSymbol> {
         kind,
         tags: None,
         deprecated: None,
-        range: range(&front.sources, unit.span),
-        selection_range: range(&front.sources, name.span),
+        range: range(&problem.sources, unit.span),
+        selection_range: range(&problem.sources, name.span),
         children: None,
     };
     match &unit.kind {

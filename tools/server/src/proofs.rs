@@ -11,13 +11,13 @@ use anyhow::{Context, Result};
 use budget::stop::{Reason, Stop};
 use crossbeam_channel::Sender;
 use describe::{Request, findings};
-use engine::attempt::Solving;
-use engine::driver::Until;
-use engine::event::{EarlyCounterexample, Event};
-use engine::select::Selection;
 use engine::session::Session;
 use gen_lsp_types::Diagnostic;
+use problem::select::Selection;
+use resources::event::Event;
 use serde::{Deserialize, Serialize};
+use sorted_prover::evidence::EarlyCounterexample;
+use sorted_prover::solving::Solving;
 
 use crate::documents::Documents;
 use crate::findings::{convert, diagnostic, finding};
@@ -132,14 +132,14 @@ impl ProofJob {
     fn prove(&self) -> Result<ProofResult> {
         let (root, loader) =
             self.documents.root_and_loader(&self.file).context("the document is not open")?;
-        let front = self.session.analyse(root, &loader, Until::Typed)?;
-        let known = front.diagnostics.clone();
-        self.send(ProofEvent::Begun(marks::pending_marks(&front)));
+        let problem = self.session.analyse(root, &loader)?;
+        let known = problem.diagnostics.clone();
+        self.send(ProofEvent::Begun(marks::pending_marks(&problem)));
 
         // The answers for saved conjuncts come within seconds, and so before the proof.
         let (conjunct_marks, of_conjuncts) = self.judge_conjuncts()?;
         if !conjunct_marks.is_empty() {
-            self.send(ProofEvent::Begun([marks::pending_marks(&front), conjunct_marks.clone()].concat()));
+            self.send(ProofEvent::Begun([marks::pending_marks(&problem), conjunct_marks.clone()].concat()));
             for found in &of_conjuncts {
                 self.send(ProofEvent::Violated(Box::new(found.clone())));
             }
@@ -162,7 +162,7 @@ impl ProofJob {
         let on_counterexample = |found: EarlyCounterexample<'_>| {
             if let Some(violation) = findings::early_violation(found, &Request::default()) {
                 self.send(ProofEvent::Violated(Box::new(convert(
-                    found.front,
+                    found.problem,
                     &self.documents,
                     &violation,
                     true,
@@ -171,17 +171,17 @@ impl ProofJob {
         };
         let solving =
             Solving { on_counterexample: &on_counterexample, ..self.session.solving(&self.stop, &on_event) };
-        let mut run = engine::driver::prove(front, &Selection::default(), &solving)?;
+        let mut run = engine::driver::prove(problem, &Selection::default(), &solving)?;
         let request = Request { show_all: true, ..Request::default() };
         engine::confirm::confirm(&mut run, request.policy.kernel, &solving)?;
         let verdict = describe::judge(&run, &request);
         if let Some(answers) = self.session.cache() {
             answers.finish_run();
         }
-        let new_diagnostics = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
+        let new_diagnostics = run.problem.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
         let others = new_diagnostics.chain(verdict.added.iter().map(|it| it.note.clone()));
-        let others = others.map(|found| diagnostic(&run.front, &self.documents, &found));
-        let found = verdict.findings.iter().map(|it| finding(&run.front, &self.documents, it));
+        let others = others.map(|found| diagnostic(&run.problem, &self.documents, &found));
+        let found = verdict.findings.iter().map(|it| finding(&run.problem, &self.documents, it));
         Ok(ProofResult {
             diagnostics: others.chain(found).chain(of_conjuncts).collect(),
             marks: [marks::marks(&run, &verdict), conjunct_marks].concat(),
@@ -197,8 +197,8 @@ impl ProofJob {
             return Ok(Default::default());
         };
 
-        let (front, (marks, found)) = (&judgment.run.front, marks::of_conjuncts(&judgment));
-        let found = found.iter().map(|found| diagnostic(front, &self.documents, found));
+        let (problem, (marks, found)) = (&judgment.run.problem, marks::of_conjuncts(&judgment));
+        let found = found.iter().map(|found| diagnostic(problem, &self.documents, found));
         Ok((marks, found.collect()))
     }
 }

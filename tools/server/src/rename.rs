@@ -8,13 +8,13 @@ use std::mem::discriminant;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use engine::load::{LoadedModule, load_each_from};
 use lang::diag::Checked;
 use lang::pluscal::Origins;
 use lang::pluscal::editing::updated_checksums;
 use lang::resolve::resolve;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::{FileId, SourceMap};
+use project::load::{LoadedModule, load_each_from};
 
 use crate::documents::{Documents, is_configuration};
 use crate::index::{Index, Shape};

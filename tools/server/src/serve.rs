@@ -12,7 +12,6 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use crossbeam_channel::{Receiver, select, unbounded};
-use engine::driver::{Front, Until};
 use engine::session::Session;
 use gen_lsp_types::{
     CodeAction, CodeActionKind, CodeActionParams, CompletionParams, Contents, DefinitionParams, Diagnostic,
@@ -22,19 +21,19 @@ use gen_lsp_types::{
     TextDocumentIdentifier, TextDocumentPositionParams, WorkspaceEdit,
 };
 use lsp_server::{Connection, ErrorCode, Message, Notification, Request, RequestId, Response};
+use problem::Problem;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::documents::{Document, Documents, is_configuration, path_of};
 use crate::findings::{diagnostic, location};
-use crate::fixes;
 use crate::lifecycle::{Ending, wait_for_exit, wait_for_initialize};
 use crate::marks::{self, Mark};
 use crate::names::{Names, outline};
 use crate::positions::{RangeShift, offset, range};
 use crate::proofs::{ProofEvent, ProofId, ProofResult, Proofs};
-use crate::workspace_requests;
+use crate::{fixes, workspace_requests};
 
 /// The paxprove command, and those that the official TLA+ extension sends to the TLAPS language server.
 const PROVE: &str = "paxprove.prove";
@@ -44,7 +43,7 @@ const SET_CURRENT: &str = "tlaplus.tlaps.currentProofStep.set.lsp";
 
 /// The analysis results for an open document.
 struct DocumentAnalysis {
-    front: Front,
+    problem: Problem,
     names: Names,
     /// The warnings that may have quick fixes. An editor asks for those at each move of the cursor.
     warnings: OnceCell<Vec<lang::diag::Diagnostic>>,
@@ -177,7 +176,7 @@ impl Server<'_> {
             "textDocument/rename" => json!(workspace_requests::rename(&self.documents, &params(given)?)?),
             "textDocument/documentSymbol" => {
                 let given: DocumentSymbolParams = params(given)?;
-                json!(self.analysis_of(&given.text_document).map(|known| outline(&known.front)))
+                json!(self.analysis_of(&given.text_document).map(|known| outline(&known.problem)))
             }
             "textDocument/hover" => {
                 let given: HoverParams = params(given)?;
@@ -186,7 +185,7 @@ impl Server<'_> {
             "textDocument/completion" => {
                 let given: CompletionParams = params(given)?;
                 let known = self.analysis_of(&given.text_document_position_params.text_document);
-                json!(known.map(|known| known.names.completion_items(&known.front.sources)))
+                json!(known.map(|known| known.names.completion_items(&known.problem.sources)))
             }
             "textDocument/codeAction" => json!(self.fixes(&params(given)?)),
             "workspace/executeCommand" => {
@@ -266,13 +265,13 @@ impl Server<'_> {
         else {
             return Ok(());
         };
-        let front = self.proofs.session().analyse(root, &loader, Until::Typed)?;
-        let names = Names::of(&front);
+        let problem = self.proofs.session().analyse(root, &loader)?;
+        let names = Names::of(&problem);
         let before = self.analysis_of.remove(path).map(|known| (known.found, known.marks));
         let (found, marks) = before.unwrap_or_default();
         self.analysis_of.insert(
             path.to_owned(),
-            DocumentAnalysis { front, names, warnings: OnceCell::new(), found, marks },
+            DocumentAnalysis { problem, names, warnings: OnceCell::new(), found, marks },
         );
         self.publish(path)
     }
@@ -282,9 +281,9 @@ impl Server<'_> {
         else {
             return Ok(());
         };
-        let front_diagnostics = known.front.diagnostics.iter();
+        let front_diagnostics = known.problem.diagnostics.iter();
         let front_diagnostics =
-            front_diagnostics.map(|found| diagnostic(&known.front, &self.documents, found));
+            front_diagnostics.map(|found| diagnostic(&known.problem, &self.documents, found));
         let all = front_diagnostics.chain(known.found.iter().cloned()).collect();
         self.publish_diagnostics(path, document.uri.clone(), Some(document.version), all)
     }
@@ -396,7 +395,7 @@ impl Server<'_> {
     /// The document and byte offset that a request refers to.
     fn locate(&self, at: &TextDocumentPositionParams) -> Option<(&DocumentAnalysis, usize)> {
         let known = self.analysis_of(&at.text_document)?;
-        let text = &known.front.sources.files[known.front.ast.name.span.file].text;
+        let text = &known.problem.sources.files[known.problem.ast.name.span.file].text;
         Some((known, offset(text, at.position)))
     }
 
@@ -404,15 +403,15 @@ impl Server<'_> {
         let Some((known, offset)) = self.locate(at) else {
             return workspace_requests::definition(&self.documents, at);
         };
-        let declared = known.names.declared(known.front.ast.name.span.file, offset)?;
-        location(&known.front.sources, &self.documents, declared)
+        let declared = known.names.declared(known.problem.ast.name.span.file, offset)?;
+        location(&known.problem.sources, &self.documents, declared)
     }
 
     fn hover(&self, at: &TextDocumentPositionParams) -> Option<Hover> {
         let (range, value) = if let Some((known, offset)) = self.locate(at) {
             let (span, text) =
-                known.names.hover_text(&known.front, known.front.ast.name.span.file, offset)?;
-            (range(&known.front.sources, span), text)
+                known.names.hover_text(&known.problem, known.problem.ast.name.span.file, offset)?;
+            (range(&known.problem.sources, span), text)
         } else {
             workspace_requests::hover_text(&self.documents, at)?
         };
@@ -424,10 +423,10 @@ impl Server<'_> {
 
     /// The quick fixes for the diagnostics in a range.
     fn fixes(&self, given: &CodeActionParams) -> Option<Vec<CodeAction>> {
-        let DocumentAnalysis { front, warnings, .. } =
+        let DocumentAnalysis { problem, warnings, .. } =
             self.analysis_of.get(&path_of(&given.text_document.uri))?;
         let is_meant = |found: &&lang::diag::Diagnostic| {
-            let range = range(&front.sources, found.primary.span);
+            let range = range(&problem.sources, found.primary.span);
             range.start.line <= given.range.end.line && given.range.start.line <= range.end.line
         };
         let action = |fix: fixes::Fix| CodeAction {
@@ -440,7 +439,7 @@ impl Server<'_> {
             }),
             ..CodeAction::default()
         };
-        let found = warnings.get_or_init(|| fixes::warnings(front)).iter().filter(is_meant);
-        Some(found.filter_map(|found| fixes::fix(front, found)).map(action).collect())
+        let found = warnings.get_or_init(|| fixes::warnings(problem)).iter().filter(is_meant);
+        Some(found.filter_map(|found| fixes::fix(problem, found)).map(action).collect())
     }
 }

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use engine::load::{LoadedModule, load_each_from};
 use lang::config::{self, Config, Replacement};
 use lang::source::{SourceMap, Span};
+use project::load::{LoadedModule, load_each_from};
 
 use crate::documents::{Documents, is_configuration};
 use crate::index::{Index, Use};

@@ -3,20 +3,19 @@
 //!
 //! Invariants: any failure here costs only cache hits, a warning, and at most the time that [`Timeouts`]
 //! allows; after a few failures no more requests are made. Fetched data is untrusted: it is accepted only if
-//! its checksum, key and solver all match, and it remains subject to the spot checks in `engine::cache::spot_check`.
+//! its checksum, key and solver all match, and it remains subject to the spot checks in `cache::spot_check`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-use std::fs;
 use std::future::Future;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
+use std::{fmt, fs};
 
 use anyhow::{Context, Result, bail};
-use engine::cache::entry::Entry;
-use engine::cache::folder::{MAX_BYTES, VERSION};
-use engine::cache::{SharedCache, SharedMode};
+use cache::entry::Entry;
+use cache::folder::{MAX_BYTES, VERSION};
+use cache::{SharedCache, SharedMode};
 use futures_util::stream::{self, StreamExt};
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
@@ -319,7 +318,7 @@ mod tests {
     use vcgen::vc::Vc;
 
     use super::*;
-    use engine::cache::entry::{Answer, SolverIdentity};
+    use cache::entry::{Answer, SolverIdentity};
 
     fn entry(seed: u32) -> Entry {
         Entry {
@@ -446,7 +445,7 @@ mod tests {
         assert_eq!((writer.upload(&[entry(0)]), writer.failure_summary()), (1, None));
         let reader = Shared::open(&format!("file://{url}"), SharedMode::Read).unwrap();
         assert_eq!(reader.fetch(&keys(3)).len(), 1);
-        let folder = engine::cache::folder::CacheFolder::new(&path);
+        let folder = cache::folder::CacheFolder::new(&path);
         assert_eq!(folder.load_entry(entry(0).key), Ok(Some(entry(0))), "it is a folder like others");
     }
 }

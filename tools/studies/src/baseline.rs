@@ -20,17 +20,17 @@ pub mod statements;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::assumptions::added_assumptions;
-use engine::attempt::Solving;
-use engine::cache::entry::is_deterministic;
-use engine::driver::{Proof, Run, needed};
-use engine::scope::Scopes;
-use engine::search::stored::StoredProof;
-use engine::statuses::ObligationVerdict;
+use audit::assumptions::added_assumptions;
+use audit::run::{Proof, Run, needed};
+use audit::scope::Scopes;
+use audit::statuses::ObligationVerdict;
+use cache::entry::is_deterministic;
 use lang::typed::walk::bound_locals;
 use lang::typed::{Expr, Module};
 use solver::canonical::{ENCODING, solver_build};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
+use sorted_prover::search::stored::StoredProof;
+use sorted_prover::solving::Solving;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ClosingMethod, Node, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree};
 use verdict::scope::Scope;
@@ -162,7 +162,7 @@ impl ProofMethod {
 
 /// The file name of a run's configuration, without its folder.
 pub fn configuration_name(run: &Run) -> Option<String> {
-    let path = std::path::Path::new(&run.front.model.as_ref()?.configuration().name);
+    let path = std::path::Path::new(&run.problem.model.as_ref()?.configuration().name);
     Some(path.file_name()?.to_string_lossy().into_owned())
 }
 
@@ -181,7 +181,7 @@ impl Baseline {
 /// Builds the baseline of a run, without medians. Also returns the verification conditions that the solver
 /// proved, by obligation id. Returns `None` if the module has errors or the run was interrupted.
 pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<String, Job>)> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else { return None };
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else { return None };
     let tree = &decomposition.tree;
     let seed = solving.limits.seed;
     let conditions: BTreeMap<ObligationIdx, Job> =
@@ -201,13 +201,18 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
         };
         let entry =
             Entry { id: obligation.id.clone(), formula_key: digests.formula_key(obligation), method: closed };
-        match theorems.iter_mut().find(|theorem| theorem.name == owner.name) {
-            Some(theorem) => theorem.entries.push(entry),
-            None => theorems.push(Theorem { entries: vec![entry], ..owner }),
-        }
+        add_entry(&mut theorems, owner, entry);
     }
 
-    let (scopes, (context, mut statements)) = (Scopes::of(run)?, statements::digests(&run.front));
+    for goal in run.kernel_goals() {
+        let is_proved = matches!(proof.verdicts.of_goal(goal), ObligationVerdict::Proved(_));
+        let method = if is_proved { ProofMethod::Kernel(goal.goal.rlimit) } else { ProofMethod::NotProved };
+        let rule = run.kernel_proof(goal.theorem).map_or_default(|proof| proof.method.to_owned());
+        let owner = Theorem { name: run.name(goal.theorem).to_owned(), rule, ..Theorem::default() };
+        add_entry(&mut theorems, owner, Entry { id: goal.id.clone(), formula_key: None, method });
+    }
+
+    let (scopes, (context, mut statements)) = (Scopes::of(run)?, statements::digests(&run.problem));
     for theorem in theorems.iter_mut().filter(|it| !it.is_helper) {
         let plan = tree.theorems.iter().find(|plan| plan.name == theorem.name);
         let added = added_assumptions(run).filter(|it| !it.is_type_premise());
@@ -230,6 +235,13 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
     };
     let jobs = conditions.into_iter().map(|(idx, job)| (tree.obligations[idx].id.clone(), job)).collect();
     Some((baseline, jobs))
+}
+
+fn add_entry(theorems: &mut Vec<Theorem>, owner: Theorem, entry: Entry) {
+    match theorems.iter_mut().find(|theorem| theorem.name == owner.name) {
+        Some(theorem) => theorem.entries.push(entry),
+        None => theorems.push(Theorem { entries: vec![entry], ..owner }),
+    }
 }
 
 fn proof_method(means: ClosingMethod, rlimit: u64, cost: Option<Cost>) -> ProofMethod {

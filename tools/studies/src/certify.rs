@@ -12,15 +12,15 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
-use engine::attempt::{Finding, Solving, lower_all, without_withdrawn};
-use engine::driver::Run;
-use engine::driver::needed;
-use engine::event::Event;
-use engine::recheck::RecheckOutcome;
-use engine::wording::kind_name;
+use audit::recheck::RecheckOutcome;
+use audit::run::{Run, needed};
+use resources::event::Event;
 use solver::cvc5::{Cvc5, Reply};
 use solver::discharge::Job;
 use solver::smtlib;
+use sorted_prover::attempt::{Finding, lower_all, without_withdrawn};
+use sorted_prover::solving::Solving;
+use sorted_prover::wording::kind_name;
 use vcgen::lower::is_complete_encoding;
 use vcgen::obligation::{ClosingMethod, Obligation};
 use vcgen::vc::{Stage, Vc};
@@ -129,7 +129,7 @@ fn cross_check_query(query: &Cvc5Query, cvc5: &Cvc5, solving: &Solving<'_>) -> R
 }
 
 fn build_queries(run: &Run, solving: &Solving<'_>) -> Vec<Cvc5Query> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else {
         return Vec::new();
     };
     let tree = &decomposition.tree;

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use engine::driver::Front;
 use lang::ast::{Module, ProofKind, UnitKind};
 use lang::ids::Id;
 use lang::source::Span;
+use problem::Problem;
 
 /// The line counts of a module's own file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -19,11 +19,11 @@ pub struct Size {
 }
 
 /// The size of a module, excluding the modules that it extends.
-pub fn size(front: &Front) -> Size {
-    let Some(file) = front.sources.files.iter_enumerated().find(|(file, _)| file.index() == 0) else {
+pub fn size(problem: &Problem) -> Size {
+    let Some(file) = problem.sources.files.iter_enumerated().find(|(file, _)| file.index() == 0) else {
         return Size::default();
     };
-    size_of(&file.1.text, &proof_spans(&front.ast))
+    size_of(&file.1.text, &proof_spans(&problem.ast))
 }
 
 fn proof_spans(module: &Module) -> Vec<Span> {

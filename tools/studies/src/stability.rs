@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use engine::attempt::{Finding, Solving, lower_all, without_withdrawn};
-use engine::cache::lookup::resolve_jobs;
-use engine::driver::{Run, needed};
+use audit::run::{Run, needed};
 use kernel::Solver as _;
 use solver::backend::Limits;
 use solver::discharge::{Discharged, Job, Outcome};
 use solver::shuffle::shuffled;
+use sorted_prover::attempt::{Finding, lower_all, without_withdrawn};
+use sorted_prover::solving::Solving;
 use untyped::pool::Pool;
 use vcgen::lower::{GOAL, hypothesis_of};
 use vcgen::obligation::{ClosingMethod, ObligationIdx};
@@ -116,13 +116,14 @@ pub fn stability(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<S
 /// Solves the queries of the kernel's own proofs with other seeds. They are text, and so are not shuffled. Returns `None`
 /// if interrupted.
 fn kernel_trials(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<Stability>> {
-    let known = run.proof.iter().flat_map(|proof| &proof.findings.kernel_queries);
+    let known = run.kernel_goals().filter_map(|it| Some((&it.id, it.goal.query.as_ref()?)));
     let (mut all, queries): (Vec<Stability>, Vec<_>) =
         known.map(|(id, query)| (summarize_trials(id.clone(), &[]), kernel::Query::clone(query))).unzip();
     for number in (1..=n_seeds).filter(|_| !queries.is_empty()) {
-        let workers = (0..solving.n_workers.max(1)).map(|it| solving.backends.backend(it, solving.stop));
         let limits = Limits { seed: solving.limits.seed.wrapping_add(number), ..solving.limits };
-        for (trials, answer) in all.iter_mut().zip(Pool::new(workers, limits, solving.stop).solve(&queries)) {
+        for (trials, answer) in
+            all.iter_mut().zip(Pool::new(solving.workers(), limits, solving.stop).solve(&queries))
+        {
             trials.n_trials += 1;
             trials.n_proved += usize::from(answer.core.is_some());
             trials.costs.push(answer.rlimit);
@@ -135,7 +136,7 @@ fn kernel_trials(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<S
 /// The verification conditions that the solver proved and the run's theorems need, in the form in which they
 /// were proved. Returns `None` if interrupted.
 pub fn proved_conditions(run: &Run, solving: &Solving<'_>) -> Option<Vec<ProvedCondition>> {
-    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+    let (Some(decomposition), Some(proof)) = (&run.decomposition, &run.proof) else {
         return Some(Vec::new());
     };
     let core_of = |idx: &ObligationIdx| match &proof.attempts.get(idx)?.finding {
@@ -156,9 +157,10 @@ pub fn proved_conditions(run: &Run, solving: &Solving<'_>) -> Option<Vec<ProvedC
 /// Solves each condition with the given seed, and returns the results in order. Returns `None` if
 /// interrupted.
 pub fn solve_with_seed(jobs: &mut [Job], seed: u32, solving: &Solving<'_>) -> Option<Vec<Discharged>> {
-    let solving = Solving { limits: Limits { seed, ..solving.limits }, ..*solving };
+    let mut solving = *solving;
+    solving.resources.limits.seed = seed;
     // A failed trial is not cached, because a real proof may later make the same query.
-    let answered = resolve_jobs("", jobs, &|_| false, &solving, None);
+    let answered = solving.resolve_jobs("", jobs, &|_| false, None);
     answered.into_iter().map(|answered| answered.discharged).collect()
 }
 

@@ -1,6 +1,6 @@
 //! Vacuity detection: finds unsatisfiable premises and unused parts of a spec.
 //!
-//! Every run checks for contradictions (`engine::vacuity::contradiction`), because they make "proved"
+//! Every run checks for contradictions (`sorted_prover::vacuity::contradiction`), because they make "proved"
 //! worthless. The other checks belong to `paxprove vacuity`: [`probes`] asks the solver to prove formulas
 //! that should not be provable, such as that a guard is always false, and [`usage`] finds unused hypotheses
 //! from the run's unsat cores.
@@ -15,12 +15,13 @@ pub mod witness;
 
 use std::time::Duration;
 
-use engine::attempt::{Attempt, Finding, Solving};
-use engine::driver::Run;
-use engine::select::Selection;
+use audit::run::Run;
 use lang::diag::{Diagnostic, Severity};
 use lang::typed::Expr;
+use problem::select::Selection;
 use solver::backend::UnknownReason;
+use sorted_prover::attempt::{Attempt, Finding};
+use sorted_prover::solving::Solving;
 use vcgen::decompose::probes::Entailment;
 use vcgen::obligation::VacuitySubject;
 use vcgen::program::Program;
@@ -157,7 +158,7 @@ pub fn check_vacuity(run: &Run, selection: &Selection, solving: &Solving<'_>) ->
     }
     rows.extend(usage::check_usage(run));
     rows.sort_by_key(|row| row.kind);
-    if let Some(decomposition) = &run.front.decomposition {
+    if let Some(decomposition) = &run.decomposition {
         add_witnesses(&decomposition.program, &mut rows, solving);
     }
     rows
@@ -191,7 +192,7 @@ fn add_witnesses(program: &Program, rows: &mut [VacuityRow], solving: &Solving<'
 
 /// The rows of the contradiction checks that every run performs.
 fn contradiction_rows(run: &Run) -> Vec<VacuityRow> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let tree = &decomposition.tree;
@@ -244,7 +245,7 @@ fn interpret_non_unsat(finding: &Finding) -> VacuityResult {
     match finding {
         Finding::PossibleCounterexample { .. } => VacuityResult::NonVacuous,
         Finding::Unknown(UnknownReason::Incomplete(_)) | Finding::Proved { .. } => VacuityResult::NoneFound,
-        Finding::Unknown(reason) => VacuityResult::Inconclusive(engine::wording::reason_text(reason)),
+        Finding::Unknown(reason) => VacuityResult::Inconclusive(sorted_prover::wording::reason_text(reason)),
         Finding::Failed(error) => VacuityResult::Inconclusive(error.to_string()),
     }
 }

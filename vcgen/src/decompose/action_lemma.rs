@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use lang::typed::alpha::key;
 use lang::typed::{Expr, ExprKind, Quantifier, Time};
 
 use super::consecution::branches_with_stuttering;
@@ -18,7 +19,6 @@ use super::goal::{Leaf, conjunct_keys, split_into_leaves};
 use super::step_context::{SharedHypotheses, StepContext, StepGoal, branch_context, tier};
 use super::tree_builder::TreeBuilder;
 use crate::action::{Branch, Step, branches};
-use crate::alpha::key;
 use crate::expr;
 use crate::obligation::{
     Alternative, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula, Role, Source,

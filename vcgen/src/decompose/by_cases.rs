@@ -6,9 +6,9 @@
 //!
 //! Sound by the excluded middle: the condition occurs outside all binders, so it has no bound variable free.
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Expr, ExprKind, Form};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Comparison, Expr, ExprKind, FactKind, Operator, OperatorId, Time};
 
 use super::facts::is_constant;
@@ -13,7 +14,6 @@ use super::goal::{Leaf, split_into_leaves};
 use super::property::{Property, classify_theorem, is_temporal};
 use super::specification::Specification;
 use super::well_definedness::variant_invariants;
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::program::Program;
 

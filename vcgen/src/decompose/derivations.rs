@@ -15,13 +15,13 @@ use lang::diag::{Checked, Diagnostic};
 use lang::ids::{Id, IdVec, define_id};
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Form, ImplicitAssumption, Module};
 
+use super::checks_only::{self, ActionChecks};
 use super::facts::FactLibrary;
 use super::goal::Leaf;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::well_definedness::{AssumptionConditions, DefinedCone, DefinedGuards};
 use super::{
-    Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, tier, untyped,
-    vacuity,
+    Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, tier, vacuity,
 };
 use crate::expr;
 use crate::obligation::{
@@ -283,25 +283,28 @@ impl Decomposition {
         Some(id)
     }
 
-    /// Adds a derivation of a theorem that the kernel has proved. No other derivation can take anything from it. Returns
-    /// `None` if decomposition was canceled.
-    pub fn derive_untyped(
+    /// Adds only the vacuity checks of a theorem. Returns `None` if the work is canceled.
+    pub fn derive_checks(
         &mut self,
         fact: usize,
         premises: Premises,
-        proof: &untyped::UntypedProof,
+        actions: &ActionChecks,
     ) -> Option<DerivationId> {
-        let id = self.derive(fact, true, premises, |program, out, library| {
-            Some(untyped::plan(program, out, library, fact, proof))
-        })?;
+        self.derive(fact, true, premises, |program, out, library| {
+            Some(checks_only::plan(program, out, library, fact, actions))
+        })
+    }
 
-        // The sources are added last, because the kernel does not need the assumptions to be well defined.
-        if let Some(whole) =
-            self.decomposer.derivations[id].plan.alternatives.first().and_then(|it| it.obligations.last())
-        {
-            self.tree.obligations[*whole].dependencies.clone_from(&proof.sources);
-        }
-        Some(id)
+    /// Adds a derivation without obligations, for a theorem whose failure this error explains.
+    pub fn derive_rejection(
+        &mut self,
+        fact: usize,
+        premises: Premises,
+        error: &Diagnostic,
+    ) -> Option<DerivationId> {
+        self.derive(fact, true, premises, |program, out, _| {
+            Some(TheoremPlan { rejection: Some(error.clone()), ..theorem::empty_plan(program, out, fact) })
+        })
     }
 
     fn derive_whole(&mut self, fact: usize, method: &'static str, closed: Option<Closed>) -> DerivationId {

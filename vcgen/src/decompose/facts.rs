@@ -10,13 +10,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Binder, Expr, ExprKind, FactKind, Form, OperatorId, Proof, Quantifier, Time};
 
 use super::Specification;
 use super::goal::{Leaf, conjunct_keys, split_into_leaves};
 use super::recursion::selections::comparison::compared_selections;
 use crate::action::{NextValue, Step};
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::obligation::{DerivedInvariant, Hypothesis, Role, Source};
 use crate::program::{Equation, Program};

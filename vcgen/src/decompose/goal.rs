@@ -16,11 +16,11 @@
 use std::collections::BTreeMap;
 
 use lang::source::Span;
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier, Time};
 
 use super::by_cases;
 use super::split_limits::{pre_state_instance, should_split};
-use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 use crate::obligation::Hypothesis;
 use crate::program::Program;

@@ -19,6 +19,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::source::Span;
+use lang::typed::alpha::Key;
 use lang::typed::{Expr, FactKind, Inherited, Time};
 
 use super::facts::FactLibrary;
@@ -27,7 +28,6 @@ use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::well_definedness::of_instance_assumption;
 use super::{Decomposition, Property, Specification, classify_theorem};
-use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{Alternative, Closed, ClosingMethod, Hypothesis, NodeId, ObligationKind, Source};
 use crate::program::Program;

@@ -11,13 +11,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{Expr, ExprKind, Time, VariableId};
 
 use super::goal::Leaf;
 use super::step_context::SharedHypotheses;
 use super::type_checking::{TypeChecker, as_membership};
 use crate::action::{Step, is_unprimed};
-use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};

@@ -25,6 +25,7 @@ use std::sync::Arc;
 
 use lang::diag::Diagnostic;
 use lang::source::Span;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Binder, Expr, ExprKind, TemporalOp};
 
 use self::premises::PremiseProver;
@@ -34,7 +35,6 @@ use super::facts::FactLibrary;
 use super::property::{Property, is_temporal, unfold_temporal};
 use super::tree_builder::TreeBuilder;
 use super::{Approach, Specification};
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::obligation::{NodeId, ObligationIdx, TheoremPlan};
 use crate::program::Program;

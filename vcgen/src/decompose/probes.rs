@@ -16,6 +16,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::source::Span;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Expr, ExprKind, FactKind, Quantifier, Time};
 
 use super::facts::{FactLibrary, definitions};
@@ -24,7 +25,6 @@ use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::{Property, Specification, classify_theorem};
 use crate::action::{Branch, branches};
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::obligation::{Closed, ClosingMethod, Hypothesis, NodeId, Obligation, ObligationKind};
 use crate::program::Program;

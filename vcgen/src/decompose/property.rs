@@ -11,13 +11,13 @@ use std::collections::BTreeSet;
 use lang::ids::Id;
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::alpha::{Key, is_alpha_equivalent};
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time, VariableId};
 
 use super::errors::DecomposeError;
 use super::facts::is_constant;
 use super::liveness::{Claim, is_liveness};
 use super::specification::Specification;
-use crate::alpha::{Key, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 

@@ -8,11 +8,11 @@
 //! - Fairness and other liveness conditions are dropped.
 
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, TemporalOp, Time};
 
 use super::facts::is_constant;
 use super::property::{is_temporal, unfold_temporal};
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::program::Program;
 

@@ -4,9 +4,9 @@
 //! if the goal mentions its variable, and after a few more, none is. An unsplit quantifier yields one
 //! equivalent case, for an arbitrary element of the whole set.
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::rewrite::Known;
 

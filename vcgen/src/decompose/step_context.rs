@@ -18,6 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lang::source::Span;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, OperatorId, Quantifier, Time};
 
 use super::facts::{AvailableFacts, FactLibrary, definitions};
@@ -27,7 +28,6 @@ use super::recheck::{CaseStatements, SplitFormula};
 use super::recursion::continuity::continuity_by_induction;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use crate::action::{Branch, NextValue, Step};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::obligation::{
     Closed, ClosingMethod, ContinuityLemma, Effort, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind,

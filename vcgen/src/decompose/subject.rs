@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lang::typed::alpha::Key;
 use lang::typed::{Expr, Time, VariableId};
 
 use super::facts::is_constant;
@@ -9,7 +10,6 @@ use super::goal::{Leaf, split_into_leaves};
 use super::property::{Property, classify_theorem};
 use super::specification::Specification;
 use super::{Decomposition, candidate_invariants};
-use crate::alpha::Key;
 use crate::expr;
 use crate::program::Program;
 use crate::stack::with_large_stack;

@@ -5,6 +5,7 @@
 //! A *claim* is a conjunct of a theorem's conclusion that is a liveness property.
 
 use lang::sort::Sort;
+use lang::typed::alpha::Key;
 use lang::typed::{ExprKind, Proof, RANK_HINT};
 
 use super::consecution::{Induction, prove_by_induction};
@@ -16,7 +17,6 @@ use super::{
     Approach, Property, Specification, action_lemma, auxiliary, classify_theorem, inheritance, lemma,
     liveness, refinement, vacuity, well_definedness, written,
 };
-use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{Alternative, Effort, NodeId, Source, TheoremPlan};
 use crate::program::Program;

@@ -34,7 +34,7 @@ pub(crate) struct TreeBuilder {
     /// The inherited theorems that the current plan [restates](crate::obligation::TheoremPlan::restated).
     pub(super) restated: BTreeSet<usize>,
     /// The parts that the current plan has [checked](crate::obligation::TheoremPlan::checked_parts).
-    pub(super) checked_parts: BTreeSet<(crate::alpha::Key, crate::obligation::SpecificationPart)>,
+    pub(super) checked_parts: BTreeSet<(lang::typed::alpha::Key, crate::obligation::SpecificationPart)>,
     /// The cones of influence within which all steps are proved to be well defined.
     pub(super) defined_cones: Vec<DefinedCone>,
     /// Dependencies that are attached to every obligation added while this is set.

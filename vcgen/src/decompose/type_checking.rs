@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 
 use indexmap::IndexMap;
 use lang::sort::Sort;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind as K, Time};
 
-use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};

@@ -9,9 +9,9 @@
 
 use std::collections::BTreeMap;
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Expr, ExprKind, LocalId, Time};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::obligation::Source;
 use crate::program::Program;

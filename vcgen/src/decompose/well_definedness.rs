@@ -30,6 +30,7 @@ mod variants;
 use std::collections::BTreeSet;
 
 use lang::typed::Expr;
+use lang::typed::alpha::Key;
 
 use self::cone::Cone;
 use self::open_conditions::OpenConditions;
@@ -40,7 +41,6 @@ use super::property::Property;
 use super::step_context::tier;
 use super::tree_builder::TreeBuilder;
 use super::written::BY_DEFINED_STEPS;
-use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{
     Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source, TypePremise,

@@ -16,9 +16,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
-use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::decompose::definition_label;
 use crate::expr;
 use crate::obligation::{Hypothesis, Obligation, ObligationKind};

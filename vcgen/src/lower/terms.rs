@@ -25,12 +25,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::IndexSet;
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::alpha::Key;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Form, LocalId, Quantifier};
 
 use super::clauses::{Labeled, Lowered};
 use super::templates::{Recording, Templates};
 use super::{contains_form, levels};
-use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::Obligation;
 use crate::program::Program;

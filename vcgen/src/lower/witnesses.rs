@@ -8,9 +8,9 @@
 //! checking their side conditions.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;

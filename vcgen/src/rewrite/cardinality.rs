@@ -7,10 +7,10 @@
 //! An *enumeration* is `{a, b}`, a *filter* is `{x \in S : P}`, and an *image* is `{e : x \in S}`.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind, LocalId};
 
 use super::Rewriter;
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::size_test::{SizeTest, comprehension_base};
 

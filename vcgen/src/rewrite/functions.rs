@@ -71,7 +71,7 @@ impl Rewriter<'_> {
             // An equation of sets would be expanded into inclusions, from which the solver gets no congruence.
             K::Except(_, index, _)
                 if matches!(index.sort, Sort::Set(_))
-                    && !crate::alpha::is_alpha_equivalent(argument, index) =>
+                    && !lang::typed::alpha::is_alpha_equivalent(argument, index) =>
             {
                 expr.clone()
             }

@@ -13,10 +13,10 @@ use std::sync::Arc;
 use budget::Work;
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Expr, ExprKind};
 
 use super::Rewriter;
-use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 
 /// With more known bounds than this, pairs of them are not tried.

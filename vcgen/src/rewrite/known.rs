@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use indexmap::IndexMap;
+use lang::typed::alpha::AlphaEquivalent;
 use lang::typed::{Expr, ExprKind, VariableId};
 
 use super::integers::{self, Bound};
 use super::patterns::{self, Pattern};
-use crate::alpha::AlphaEquivalent;
 use crate::expr;
 
 /// Formulas whose truth value is known.

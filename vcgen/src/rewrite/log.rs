@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 use lang::typed::Expr;
+use lang::typed::alpha::{Key, key};
 
 use super::Rewriter;
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::trail::{Move, Rule};
 

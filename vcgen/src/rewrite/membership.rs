@@ -7,10 +7,10 @@
 
 use lang::sort::{RecordId, Sort};
 use lang::source::Span;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
 
 use super::Rewriter;
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::expr::flatten_union;
 use crate::trail::Rule;

@@ -9,10 +9,10 @@
 use std::collections::BTreeMap;
 
 use lang::source::Span;
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
 use super::Rewriter;
-use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 use crate::trail::Rule;
 

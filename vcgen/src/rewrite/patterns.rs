@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Quantifier, Time};
 
 use super::Rewriter;
 use super::known::Layers;
-use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 

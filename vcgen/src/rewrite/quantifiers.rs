@@ -11,11 +11,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::source::Span;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, LocalId, Quantifier};
 
 use super::Rewriter;
 use super::integers::{Linear, constant_offset, split_upper_bound};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::trail::Rule;
 

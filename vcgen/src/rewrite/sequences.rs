@@ -7,11 +7,11 @@
 
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use super::Rewriter;
 use super::patterns::KnownProperty;
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
 impl Rewriter<'_> {

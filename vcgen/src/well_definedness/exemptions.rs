@@ -23,12 +23,12 @@
 use std::rc::Rc;
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
 use super::condition::{Scope, within};
 use super::type_facts::TypeFact;
 use super::{Condition, Demand, Range, Walk, is_choose_outside, is_plain, shapes};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 

@@ -8,13 +8,13 @@
 
 use std::collections::BTreeSet;
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Expr, ExprKind, Quantifier, Time, VariableId};
 
 use super::condition::{Scope, distinct, within};
 use super::exemptions::has_empty_domain;
 use super::{Analysis, BranchWalk, Condition, Demand, Range, Walk, out_of_sort};
 use crate::action::{Branch, branches};
-use crate::alpha::is_alpha_equivalent;
 use crate::decompose::{is_error_branch, match_recursive_equation};
 use crate::equivalence::is_respelling;
 use crate::expr;

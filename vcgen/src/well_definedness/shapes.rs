@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{ConstantId, Expr, ExprKind, Module, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 

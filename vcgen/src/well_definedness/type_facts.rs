@@ -12,10 +12,10 @@ use std::mem::discriminant;
 use std::rc::Rc;
 
 use lang::source::Span;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
 
 use super::{Bound, Condition, Demand, Walk, is_plain};
-use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 

@@ -7,10 +7,10 @@
 
 use indexmap::IndexMap;
 use lang::sort::Sort;
+use lang::typed::alpha::AlphaEquivalent;
 use lang::typed::{Expr, ExprKind};
 
 use super::{Condition, Demand, Walk};
-use crate::alpha::AlphaEquivalent;
 use crate::expr;
 
 /// The terms whose conditions hold at the current position of a traversal, and whether each has any.

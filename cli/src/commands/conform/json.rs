@@ -1,10 +1,10 @@
 //! The JSON report of a trace validation. These structs are the schema.
 
 use conform::{Line, Mismatch, Outcome, Position};
-use engine::resources::peak_memory;
 use indexmap::IndexMap;
 use lang::source::SourceMap;
 use report::json;
+use resources::usage::peak_memory;
 use schemars::JsonSchema;
 use serde::Serialize;
 

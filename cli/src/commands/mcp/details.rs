@@ -5,10 +5,10 @@
 
 use std::io::{self, Write as _};
 
+use audit::run::Run;
 use describe::conjuncts::Explained;
 use describe::explanation::Explanation;
 use engine::conjuncts::Judgment;
-use engine::driver::Run;
 use lang::diag::Diagnostic;
 use lang::source::SourceMap;
 use schemars::JsonSchema;
@@ -109,7 +109,7 @@ impl Details {
             return Self::of_verdicts(std::slice::from_ref(verdict));
         }
 
-        let unnamed = &run.front.unnamed;
+        let unnamed = &run.problem.unnamed;
         let formulas = judged.iter().map(|it| {
             let Explained { name, answer, reason, obligation, .. } = Explained::of(run, it);
             let formula =
@@ -117,15 +117,15 @@ impl Details {
             Formula { obligation: obligation.map(str::to_owned), ..formula }
         });
 
-        let found = [run.front.diagnostics.clone(), describe::conjuncts::errors_of_proof(verdict)].concat();
+        let found = [run.problem.diagnostics.clone(), describe::conjuncts::errors_of_proof(verdict)].concat();
         let found: Vec<Diagnostic> = found.iter().map(|it| unnamed.describe_diagnostic(it)).collect();
-        Self { formulas: formulas.collect(), ..Self::of_diagnostics(&run.front.sources, &found) }
+        Self { formulas: formulas.collect(), ..Self::of_diagnostics(&run.problem.sources, &found) }
             .with_verdict(&unnamed.describe(&describe::conjuncts::summary(judgment, verdict)))
     }
 
     /// The details of `explain`.
     pub(crate) fn of_explanation(run: &Run, explanation: &Explanation) -> Self {
-        let reason = run.front.unnamed.describe(&explanation.says);
+        let reason = run.problem.unnamed.describe(&explanation.says);
         Self {
             formulas: vec![Formula::new(explanation.id.clone(), explanation.verdict, Some(reason))],
             ..Self::default()

@@ -5,9 +5,6 @@ use std::sync::Arc;
 
 use anyhow::{Result, bail};
 use checker::{Deadlock, Model, Task};
-use engine::configuration::module_path;
-use engine::driver::Front;
-use engine::load::{LoadedModule, use_built_in_operators};
 use eval::instance::{EnumeratedInstance, Instance};
 use eval::show::Names;
 use indexmap::IndexSet;
@@ -15,6 +12,10 @@ use lang::ast::{Name, Unit, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::diag::Diagnostic;
 use lang::resolved::{ExprKind, Level, Module};
+use problem::Problem;
+use problem::source::Source;
+use project::configuration::module_path;
+use project::load::{LoadedModule, use_built_in_operators};
 use project::model_check::{Prepared, prepare};
 use project::module_files::ModuleFiles;
 
@@ -43,7 +44,7 @@ pub(super) fn check(
 
     // A picture is clearer with sorts, which tell a tuple from a sequence. An alias has none.
     let wants_sorts = needs_sorts(args) || (args.picture.is_some() && config.alias.is_none());
-    let front = wants_sorts.then(|| typed_front(loaded.clone(), &config, args));
+    let problem = wants_sorts.then(|| typed_front(loaded.clone(), &config, args));
     let model = match compile(&mut loaded, &config, args, request.resumed_symbols)? {
         Ok(model) => model,
         Err(errors) => return Ok(Err(SetupErrors { sources: loaded.sources, errors })),
@@ -51,31 +52,32 @@ pub(super) fn check(
     let name = loaded.configuration.as_ref().map(|found| found.name.clone());
     let warnings = [loaded.diagnostics.clone(), model.unchanged_warnings()].concat();
 
-    let sorted =
-        front.as_ref().and_then(|front| Some((front, typed_instance(front.typed.as_ref()?, &model, args))));
-    let sorted = match (sorted, &front) {
-        (Some((front, Ok((instance, names)))), _) => Some((front, instance, names)),
+    let sorted = problem
+        .as_ref()
+        .and_then(|problem| Some((problem, typed_instance(problem.typed.as_ref()?, &model, args))));
+    let sorted = match (sorted, &problem) {
+        (Some((problem, Ok((instance, names)))), _) => Some((problem, instance, names)),
         (Some((_, Err(name))), _) if needs_sorts(args) => {
             bail!(
                 "`--unroll` and `--draw` need sorts, and the configured value of `{name}` does not have its sort"
             )
         }
-        (None, Some(front)) if needs_sorts(args) => {
+        (None, Some(problem)) if needs_sorts(args) => {
             return Ok(Err(SetupErrors {
-                sources: front.sources.clone(),
-                errors: front.diagnostics.clone(),
+                sources: problem.sources.clone(),
+                errors: problem.diagnostics.clone(),
             }));
         }
         _ => None,
     };
 
     let mut checked = match sorted {
-        Some((front, instance, names)) if args.unroll.is_some() => {
+        Some((problem, instance, names)) if args.unroll.is_some() => {
             if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {
                 bail!("`--unroll` does not support the constraints of a configuration");
             }
             let found = EnumeratedInstance { instance, undecided: Vec::new() };
-            typed::check_instance(front, names.module(), found, names, request)?
+            typed::check_instance(problem, names.module(), found, names, request)?
         }
         sorted => {
             let request = SearchRequest {
@@ -101,7 +103,7 @@ pub(super) fn check(
 pub(super) fn check_instance(
     mut loaded: LoadedModule,
     constants: &[(String, String)],
-    sorted: Option<(&Front, Instance, Names<'_>)>,
+    sorted: Option<(&Problem, Instance, Names<'_>)>,
     request: SearchRequest<'_>,
 ) -> Result<Result<ModelCheckResult, String>> {
     let mut config = Config::default();
@@ -138,12 +140,11 @@ fn needs_sorts(args: &ModelCheck) -> bool {
     args.unroll.is_some() || args.draw.is_some()
 }
 
-fn typed_front(mut loaded: LoadedModule, config: &Config, args: &ModelCheck) -> Front {
+fn typed_front(mut loaded: LoadedModule, config: &Config, args: &ModelCheck) -> Problem {
     if let Some(found) = &mut loaded.configuration {
         found.config = config.clone();
     }
-    engine::model::prepare(&mut loaded, &[]);
-    super::sorts::infer(loaded, args)
+    super::sorts::infer(Source::configured(loaded, &[]), args)
 }
 
 /// The constants of a model with their sorts, or the name of one that does not have its sort.
@@ -295,8 +296,8 @@ pub(in crate::commands) fn constant_binding(
 
 /// Adds a definition to the module, if the text of an option is one expression. A name with a space is fresh.
 pub(super) fn define(loaded: &mut LoadedModule, option: &str, name: String, text: &str) -> Option<Name> {
-    let module = format!("---- MODULE Constant ----\nValue == {text}\n====\n");
-    let parsed = lang::parse::parse(loaded.sources.add(option, module.as_str()), &module);
+    let parsed =
+        lang::parse::parse_declarations(&mut loaded.sources, option, "Constant", &format!("Value == {text}"));
     let [mut unit] = <[_; 1]>::try_from(parsed.value.units).ok().filter(|_| parsed.diagnostics.is_empty())?;
     let UnitKind::Operator(def) = &mut unit.kind else { return None };
 

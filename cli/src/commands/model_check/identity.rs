@@ -5,10 +5,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use engine::configuration::is_module;
-use engine::load::{LoadedModule, embedded_file_name, is_standard_file};
 use lang::ast::Module;
 use lang::source::SourceMap;
+use project::configuration::is_module;
+use project::load::{LoadedModule, embedded_file_name, is_standard_file};
 use project::module_environment::hash_environment;
 use project::stdlib;
 

@@ -149,10 +149,12 @@ struct ModelValues {
 
 /// Parses an expression.
 fn parse_expression(text: &str) -> Result<Expr> {
-    let mut sources = SourceMap::default();
-    let module = format!("---- MODULE Constant ----\nvalue == {text}\n====\n");
-    let file = sources.add("constant", module.as_str());
-    let parsed = lang::parse::parse(file, &module);
+    let parsed = lang::parse::parse_declarations(
+        &mut SourceMap::default(),
+        "constant",
+        "Constant",
+        &format!("value == {text}"),
+    );
     if let Some(error) = parsed.diagnostics.first() {
         bail!("{}", error.message);
     }

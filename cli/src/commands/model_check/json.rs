@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::{Confirmation, Limit, Outcome, Value, ViolationKind};
-use engine::resources::peak_memory;
 use report::{json, schema_enums};
+use resources::usage::peak_memory;
 use schemars::JsonSchema;
 use serde::Serialize;
 

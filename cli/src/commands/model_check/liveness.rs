@@ -6,9 +6,9 @@
 
 use anyhow::Result;
 use checker::{Named, Outcome, Task};
-use engine::load::LoadedModule;
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
+use project::load::LoadedModule;
 use project::model_check::{Prepared, prepare};
 
 use super::{ModelCheckResult, SearchRequest, configured};

@@ -7,10 +7,10 @@ use checker::{Model, Trace};
 use describe::graph::panels::{self, Part};
 use describe::graph::state::{DrawError, StateDrawer};
 use describe::graph::svg;
-use engine::driver::Front;
 use eval::compiled::Converter;
 use eval::instance::Instance;
 use eval::show::Names;
+use problem::Problem;
 use project::files;
 
 use crate::args::ModelCheck;
@@ -19,15 +19,15 @@ use crate::args::ModelCheck;
 /// configuration's alias.
 pub(super) fn draw(
     model: &Model,
-    sorted: Option<(&Front, Instance, Names<'_>)>,
+    sorted: Option<(&Problem, Instance, Names<'_>)>,
     trace: Option<&Trace>,
     args: &ModelCheck,
 ) -> Result<()> {
     let Some(file) = &args.picture else { return Ok(()) };
-    if let Some((front, instance, names)) = sorted {
+    if let Some((problem, instance, names)) = sorted {
         let converter = Converter::new(names);
         if args.draw.is_some() || trace.is_some_and(|it| converter.typed_states(it).is_some()) {
-            return draw_typed(front, &instance, &converter, trace, args);
+            return draw_typed(problem, &instance, &converter, trace, args);
         }
     }
 
@@ -40,7 +40,7 @@ pub(super) fn draw(
 
 /// Draws the variables of a typed module, or the operator of `--draw`.
 pub(super) fn draw_typed(
-    front: &Front,
+    problem: &Problem,
     instance: &Instance,
     converter: &Converter<'_>,
     trace: Option<&Trace>,
@@ -56,7 +56,7 @@ pub(super) fn draw_typed(
         .context("the trace cannot be drawn: a value does not have the sort of its variable")?;
     let located = |error: DrawError| match &error {
         DrawError::EvaluationFailed(_, _, span) => {
-            let (line, column) = front.sources.line_col(*span);
+            let (line, column) = problem.sources.line_col(*span);
             anyhow!("line {line}, column {column}: {error}")
         }
         DrawError::UnknownOperator(_) => error.into(),

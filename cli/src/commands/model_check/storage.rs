@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Options, Outcome};
-use engine::load::LoadedModule;
+use project::load::LoadedModule;
 use project::state_folder::{Checkpoints, StateFolder};
 
 use super::{ModelCheckResult, SetupErrors, identity};

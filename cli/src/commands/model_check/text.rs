@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use budget::stop::Reason;
 use checker::{Limit, Outcome};
-use engine::omissions;
+use project::omissions;
 use refute::{UnrollEnd, UnrollResult};
 use report::diagnostics::render_diagnostics;
 use report::text::Style;

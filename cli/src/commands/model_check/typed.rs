@@ -8,9 +8,6 @@ use anyhow::{Result, anyhow, bail};
 use checker::{Confirmation, ItfTypes, Named, Outcome, ViolationKind};
 use describe::graph::state::operator;
 use describe::states::{format_constants, overlap_hint};
-use engine::driver::Front;
-use engine::load::LoadedModule;
-use engine::omissions::SKIPPED_THEOREM;
 use eval::compiled::{self, Converter};
 use eval::evaluate::{Bounds, Evaluator};
 use eval::instance::{Constant, EnumeratedInstance, Instance};
@@ -22,6 +19,9 @@ use eval::successors::SpecPlan;
 use lang::diag::{Code, Diagnostic};
 use lang::resolve::UnparsedNames;
 use lang::typed::{Expr, Fact, FactKind, Module};
+use problem::Problem;
+use project::load::LoadedModule;
+use project::omissions::SKIPPED_THEOREM;
 use refute::UnrollLimits;
 
 use super::{
@@ -38,10 +38,10 @@ pub(super) fn check(
 ) -> Result<Result<ModelCheckResult, SetupErrors>> {
     let args = request.args;
     let untyped = loaded.clone();
-    let front = super::sorts::infer(loaded, args);
-    let Some(module) = &front.typed else {
+    let problem = super::sorts::infer(loaded, args);
+    let Some(module) = &problem.typed else {
         let checked = configured::check(untyped, request)?;
-        return Ok(checked.map_err(|_| SetupErrors { sources: front.sources, errors: front.diagnostics }));
+        return Ok(checked.map_err(|_| SetupErrors { sources: problem.sources, errors: problem.diagnostics }));
     };
     let has_assumptions = |unit: &lang::ast::Unit| matches!(unit.kind, lang::ast::UnitKind::Assume(_));
     if module.variables.is_empty() && untyped.root.units.iter().any(has_assumptions) {
@@ -63,8 +63,12 @@ pub(super) fn check(
 
     let constants = constant_values(module, &found.instance, &names);
     if let Some(option) = option_without_sorts(args) {
-        let checked =
-            configured::check_instance(untyped, &constants, Some((&front, found.instance, names)), request)?;
+        let checked = configured::check_instance(
+            untyped,
+            &constants,
+            Some((&problem, found.instance, names)),
+            request,
+        )?;
         return checked
             .map(Ok)
             .map_err(|reason| anyhow!("`{option}` cannot be used on this instance, since {reason}"));
@@ -82,7 +86,7 @@ pub(super) fn check(
         bail!("`--check {name}`: this property of steps cannot be checked here, since {reason}");
     }
 
-    let mut checked = check_instance(&front, module, found, names, request)?;
+    let mut checked = check_instance(&problem, module, found, names, request)?;
     // A theorem with a liveness part gets the more precise warning.
     let is_liveness =
         |span| module.facts.iter().any(|it| it.span == span && requested.liveness_names().contains(&it.name));
@@ -110,7 +114,7 @@ fn option_without_sorts(args: &ModelCheck) -> Option<&'static str> {
 
 /// Checks the theorems of a module, or the predicates of `--check`, on an instance.
 pub(super) fn check_instance(
-    front: &Front,
+    problem: &Problem,
     module: &Module,
     found: EnumeratedInstance,
     names: Names<'_>,
@@ -138,11 +142,12 @@ pub(super) fn check_instance(
         instance.choices = solved.choices.unwrap_or(instance.choices);
         ModelCheckResult {
             unrolled: Some(solved.unrolled),
-            ..ModelCheckResult::new(front.sources.clone(), model, report, args)
+            ..ModelCheckResult::new(problem.sources.clone(), model, report, args)
         }
     } else {
         let searched = compiled::search(task, &symmetry, &converter, request.options);
-        let mut checked = ModelCheckResult::new(front.sources.clone(), searched.model, searched.report, args);
+        let mut checked =
+            ModelCheckResult::new(problem.sources.clone(), searched.model, searched.report, args);
         for (position, stuck) in searched.undecided {
             let name = &predicates[position].name;
             let message = format!("`{name}` could not be evaluated in some state");
@@ -171,7 +176,7 @@ pub(super) fn check_instance(
         };
         checked.hints.extend(overlap_hint(module, &instance));
     }
-    picture::draw_typed(front, &instance, &converter, checked.report.trace(), args)?;
+    picture::draw_typed(problem, &instance, &converter, checked.report.trace(), args)?;
     let trace = match &mut checked.report.outcome {
         Outcome::Violation(violation) => Some(&mut violation.trace),
         Outcome::EvaluationError(_, trace) => Some(trace),
@@ -179,8 +184,8 @@ pub(super) fn check_instance(
     };
     let traces = trace.into_iter().chain(&mut checked.report.deadlock).chain(&mut checked.report.walks);
     let annotated = LazyCell::new(|| {
-        let resolved = lang::resolve::resolve(&front.ast, &front.library, UnparsedNames::default());
-        ItfTypes::of(&resolved.value, &front.sources)
+        let resolved = lang::resolve::resolve(&problem.ast, &problem.library, UnparsedNames::default());
+        ItfTypes::of(&resolved.value, &problem.sources)
     });
     for step in traces.flat_map(|trace| &mut trace.steps) {
         let state = converter.typed_state(&step.state);
@@ -215,7 +220,7 @@ pub(super) fn check_instance(
     }
     // A configuration says itself what is to be checked.
     let skipped =
-        theorems.iter().filter(|it| front.model.is_none() && !search::is_checked(module, &spec, it));
+        theorems.iter().filter(|it| problem.model.is_none() && !search::is_checked(module, &spec, it));
     checked.warnings.extend(skipped.map(|fact| skipped_theorem(&fact.name, fact.span)));
     checked.unevaluated_assumptions =
         unsettled.iter().map(|position| module.facts[*position].name.clone()).collect();

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Result, bail};
-use engine::driver::Run;
+use audit::run::Run;
 
 /// Writes the certificate of the only module, and those of its wider families beside it: `proof.2.json` and so on.
 pub(super) fn write_certificate(path: &Path, runs: &[Run]) -> Result<()> {

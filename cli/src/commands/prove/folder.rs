@@ -7,11 +7,11 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use anyhow::{Result, bail};
-use engine::configuration::module_path;
-use engine::driver::Run;
+use audit::run::Run;
 use engine::folder::{self, Entry, Model, Skipped};
-use engine::options::ProofRequest;
 use engine::session::Session;
+use problem::source::ProofRequest;
+use project::configuration::module_path;
 use report::folder::{Row, exit_status, render_skipped, render_table, summary};
 use report::text::{self, Printed, Style};
 use verdict::exit::ExitStatus;
@@ -106,7 +106,7 @@ impl Results {
         }
         for mut run in runs {
             let read: Vec<_> =
-                run.front.sources.files.iter().flat_map(|it| fs::canonicalize(&it.name)).collect();
+                run.problem.sources.files.iter().flat_map(|it| fs::canonicalize(&it.name)).collect();
             self.skipped.retain(|it| !fs::canonicalize(&it.path).is_ok_and(|path| read.contains(&path)));
             let property = model.violates.as_ref().filter(|_| run.model.is_some());
             let is_expected = property.is_some_and(|it| folder::expect_violation(&mut run, it));

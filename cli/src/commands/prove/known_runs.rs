@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use audit::run::Run;
 use budget::stop::Reason;
-use engine::driver::{self, Front, Run, Until};
-use engine::load::load_text;
-use verdict::times::StageTimes;
+use problem::Problem;
+use project::load::load_text;
 
 /// The runs of some files. Its clones share them.
 #[derive(Clone, Debug, Default)]
@@ -78,8 +78,8 @@ impl KnownRuns {
 fn unread_run(file: &Path) -> Option<Run> {
     let stem = file.file_stem()?.to_string_lossy();
     let loaded = load_text(&file.to_string_lossy(), format!("---- MODULE {stem} ----\n===="), &[]).ok()?;
-    let front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
-    Some(Run { front: Front { diagnostics: Vec::new(), ..front }, proof: None, model: None })
+    let problem = problem::pose(file, loaded);
+    Some(Run::unproved(Problem { diagnostics: Vec::new(), ..problem }, None))
 }
 
 #[cfg(test)]
@@ -95,7 +95,7 @@ mod tests {
 
         let runs = known.take_stopped(Reason::Memory);
 
-        assert_eq!(runs.iter().map(driver::search_status).collect::<Vec<_>>(), [ExitStatus::Undecided]);
-        assert_eq!(runs[0].front.ast.name.text, "Large");
+        assert_eq!(runs.iter().map(audit::run::search_status).collect::<Vec<_>>(), [ExitStatus::Undecided]);
+        assert_eq!(runs[0].problem.ast.name.text, "Large");
     }
 }

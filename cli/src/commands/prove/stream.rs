@@ -4,14 +4,14 @@
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
+use audit::model::outcome::ModelOutcome;
 use describe::findings::early_violation;
 use describe::record::model::model;
 use describe::{Request, module_diagnostics};
-use engine::driver::Front;
-use engine::event::EarlyCounterexample;
-use engine::model::outcome::ModelOutcome;
 use lang::diag::Diagnostic;
+use problem::Problem;
 use report::text::{self, Style, model_line};
+use sorted_prover::evidence::EarlyCounterexample;
 use verdict::Verdict;
 
 use crate::commands::write_stdout;
@@ -42,14 +42,14 @@ impl<'a> ReportStream<'a> {
     }
 
     /// Prints the result of a model check that found no violation.
-    pub(super) fn print_model(&self, front: &Front, outcome: &ModelOutcome, watcher: &ProgressWatcher) {
+    pub(super) fn print_model(&self, problem: &Problem, outcome: &ModelOutcome, watcher: &ProgressWatcher) {
         let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(text) =
-            model_line(&model(front, outcome)).filter(|_| !printed.models.contains(&front.file))
+            model_line(&model(problem, outcome)).filter(|_| !printed.models.contains(&problem.file))
         {
             watcher.suspend(|| drop(write_stdout(&text)));
             printed.text.push_str(&text);
-            printed.models.push(front.file.clone());
+            printed.models.push(problem.file.clone());
         }
     }
 
@@ -57,19 +57,19 @@ impl<'a> ReportStream<'a> {
     /// stronger invariant, so the progress display only mentions it.
     pub(super) fn print(&self, found: EarlyCounterexample<'_>, watcher: &ProgressWatcher) {
         let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
-        let file = &found.front.file;
+        let file = &found.problem.file;
         if printed.violations.iter().any(|(known, _)| known == file) {
             return;
         }
         if let Some(diagnostic) = early_violation(found, self.request) {
-            let text = module_diagnostics(found.front, std::slice::from_ref(&diagnostic), self.style);
+            let text = module_diagnostics(found.problem, std::slice::from_ref(&diagnostic), self.style);
             // If standard output is not writable, writing the report fails too, and says so.
             watcher.suspend(|| drop(write_stdout(&text)));
             printed.text.push_str(&text);
             printed.violations.push((file.clone(), diagnostic));
         } else if printed.mentioned.replace(file.clone()).as_ref() != Some(file) {
             let theorem = &found.decomposition.program.module.facts[found.fact].name;
-            watcher.show_obstacle(&found.front.unnamed.describe(theorem));
+            watcher.show_obstacle(&found.problem.unnamed.describe(theorem));
         }
     }
 

@@ -5,8 +5,8 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 use anyhow::Result;
+use cache::Cache;
 use clap::{Args, Parser};
-use engine::cache::Cache;
 use engine::options::Options;
 
 use crate::args::{CacheOptions, Color, Global, ProgressMode};

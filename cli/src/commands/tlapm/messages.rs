@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
 
-use engine::driver::Front;
-use engine::written::one_file::{Assumed, FileResults, IncompleteTheorem};
 use lang::diag::Diagnostic;
 use lang::source::Span;
+use problem::Problem;
+use untyped_prover::written::one_file::{Assumed, FileResults, IncompleteTheorem};
 use verdict::wording::counted;
 
 use crate::commands::sanitize::sanitize_for_terminal;
@@ -17,7 +17,7 @@ const INFO: &str = "[INFO]";
 
 /// The messages about one module.
 pub(super) struct Messages<'a> {
-    pub(super) front: &'a Front,
+    pub(super) problem: &'a Problem,
     /// Whether the Toolbox's messages are printed too.
     pub(super) is_toolbox: bool,
 }
@@ -50,7 +50,7 @@ impl Messages<'_> {
 
     /// The text of `--summary`.
     pub(super) fn summary(&self, n_obligations: usize, incomplete: &[IncompleteTheorem]) -> String {
-        let mut out = format!("---- summary of module {:?} ----\n", self.front.ast.name.text);
+        let mut out = format!("---- summary of module {:?} ----\n", self.problem.ast.name.text);
         let _ = writeln!(out, "  obligations_count = {n_obligations}");
         for (kind, count) in [("missing", n_missing(incomplete)), ("omitted", n_omitted(incomplete))] {
             if count > 0 {
@@ -61,7 +61,7 @@ impl Messages<'_> {
         let mut n_missing = 0;
         let mut n_omitted = 0;
         for theorem in incomplete {
-            let (line, column) = self.front.sources.line_col(theorem.span);
+            let (line, column) = self.problem.sources.line_col(theorem.span);
             let _ =
                 writeln!(out, "  ---- incomplete proof of theorem at line {line}, character {column} ----");
             for (kind, gaps, number) in
@@ -93,17 +93,17 @@ impl Messages<'_> {
         if !incomplete.is_empty() {
             let message = format!(
                 "Proof incomplete in module {:?}: {} missing, {} omitted proof step(s).",
-                self.front.ast.name.text,
+                self.problem.ast.name.text,
                 n_missing(incomplete),
                 n_omitted(incomplete)
             );
-            self.at(self.front.ast.span, severity, &message);
+            self.at(self.problem.ast.span, severity, &message);
         }
     }
 
     pub(super) fn nothing_selected(&self, is_strict: bool) {
         let severity = if is_strict { ERROR } else { WARNING };
-        self.at(self.front.ast.span, severity, "No proof obligation found for the selected target.");
+        self.at(self.problem.ast.span, severity, "No proof obligation found for the selected target.");
     }
 
     /// What is assumed, each obligation that is not proved as written, and their number.
@@ -143,7 +143,7 @@ impl Messages<'_> {
             }
         }
 
-        let module = self.front.ast.span;
+        let module = self.problem.ast.span;
         // The plural is that of `tlapm`, for scripts that read this line.
         let noun = if obligations.len() > 1 { "obligations" } else { "obligation" };
         if let Some(error) = &results.contradiction {
@@ -158,12 +158,15 @@ impl Messages<'_> {
         }
         if n_failed > 0 {
             self.at(module, ERROR, &format!("{n_failed}/{} {noun} failed.", obligations.len()));
-            print(&format!("There were backend errors processing module `{:?}`.", self.front.ast.name.text));
+            print(&format!(
+                "There were backend errors processing module `{:?}`.",
+                self.problem.ast.name.text
+            ));
         }
     }
 
     fn at(&self, span: Span, severity: &str, message: &str) {
-        print(&format!("{}:\n{severity}: {}", self.location(span), self.front.unnamed.describe(message)));
+        print(&format!("{}:\n{severity}: {}", self.location(span), self.problem.unnamed.describe(message)));
     }
 
     fn obligation_status(&self, id: usize, span: Span, status: &[(&str, &str)]) {
@@ -183,7 +186,7 @@ impl Messages<'_> {
     }
 
     fn location(&self, span: Span) -> String {
-        format!("File {:?}, {}", self.front.sources.files[span.file].name, self.range(span))
+        format!("File {:?}, {}", self.problem.sources.files[span.file].name, self.range(span))
     }
 
     fn range(&self, span: Span) -> String {
@@ -202,7 +205,7 @@ impl Messages<'_> {
 
     /// The first position of a span, and the one after its last.
     fn ends(&self, span: Span) -> (Position, Position) {
-        let sources = &self.front.sources;
+        let sources = &self.problem.sources;
         (sources.line_col(span), sources.line_col(Span { start: span.end, ..span }))
     }
 }

@@ -9,7 +9,7 @@ mod elimination;
 
 use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
-use vcgen::alpha::key;
+use lang::typed::alpha::key;
 
 use self::aggregates::Aggregates;
 use self::elimination::{dependencies, shortened};

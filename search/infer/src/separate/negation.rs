@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 
 use eval::successors::Reads;
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Time};
-use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr;
 
 use super::terms::{Clause, Op, Term};

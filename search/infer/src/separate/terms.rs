@@ -16,10 +16,10 @@ use eval::substitute::substitute;
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
 use lang::sort::{RecordId, Sort};
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, Module, Quantifier, Time, VariableId,
 };
-use vcgen::alpha::{Key, is_alpha_equivalent, key};
 use vcgen::expr::{and, equal, for_all, formula, is_bool, is_in, not, or};
 
 use crate::candidate::{BoundVariable, Candidate};

@@ -2,8 +2,8 @@
 //! the place of that bound (Gries's "replacing a constant by a variable").
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K, VariableId};
-use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{free_locals, map_children};
 
 use crate::expr::formula;

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use engine::evidence::ViolatingTrace;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
 use eval::search::conjuncts;
@@ -11,6 +10,7 @@ use eval::show::Names;
 use eval::specification::{invariance_claim, specification};
 use eval::successors::{Label, SpecPlan, Stepper};
 use lang::typed::{ExprKind as K, Module, Time, VariableId};
+use sorted_prover::evidence::ViolatingTrace;
 use vcgen::expr::visit_reachable;
 use verdict::counterexample::{CounterexampleText, UNNAMED_STEP, VariableValue};
 

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use lang::typed::alpha::{Key, key};
 use serde::Serialize;
-use vcgen::alpha::{Key, key};
 use vcgen::decompose::Decomposition;
 use vcgen::expr;
 use vcgen::obligation::Obligation;

@@ -8,15 +8,15 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::Result;
-use engine::attempt::{
-    Attempt, Finding, Solving, Withdrawn, attempt_from_result, verification_condition, without_withdrawn,
-};
-use engine::event::unwatched;
 use eval::replay::Counterexample;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Expr, FactKind};
 use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome, refute, replay};
 use solver::discharge::Job;
-use vcgen::alpha::{Key, key};
+use sorted_prover::attempt::{
+    Attempt, Finding, Withdrawn, attempt_from_result, verification_condition, without_withdrawn,
+};
+use sorted_prover::solving::Solving;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{ClosingMethod, Obligation, ObligationIdx};
@@ -127,7 +127,7 @@ fn proved_without(
         Job::new(&less.id, verification_condition(&decomposition.program, &less, Some(budget)))
     };
     let jobs: Vec<Job> = labels.iter().map(job).collect();
-    let results = Solving { on_event: &unwatched, ..*solving }.discharge(&jobs);
+    let results = solving.unwatched().discharge(&jobs);
     let is_proved = |(job, result): (&Job, _)| {
         matches!(attempt_from_result(&job.vc, result).finding, Finding::Proved { .. })
     };

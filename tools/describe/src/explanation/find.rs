@@ -1,6 +1,7 @@
 //! Looks up an obligation by its id, a prefix or suffix of the id, or a glob.
 
 use glob::Pattern;
+use lang::ids::Id;
 use vcgen::obligation::{ObligationIdx, ProofTree};
 
 /// Maximum number of ids listed for an ambiguous query.
@@ -19,10 +20,14 @@ pub enum LookupError {
 /// the exact id, leading path segments, trailing path segments, a glob, any prefix.
 pub fn find_obligation(tree: &ProofTree, query: &str) -> Result<ObligationIdx, LookupError> {
     let ids: Vec<&str> = tree.obligations.iter().map(|obligation| obligation.id.as_str()).collect();
-    let found = matching(&ids, query);
-    match found.as_slice() {
-        [only] => tree.obligations.ids().nth(*only).ok_or_else(|| LookupError::NoMatch(Vec::new())),
-        [] => Err(LookupError::NoMatch(closest_ids(&ids, query))),
+    find_id(&ids, query).map(ObligationIdx::from_index)
+}
+
+/// The position of the id that a query names, by the same rules.
+pub fn find_id(ids: &[&str], query: &str) -> Result<usize, LookupError> {
+    match matching(ids, query).as_slice() {
+        [only] => Ok(*only),
+        [] => Err(LookupError::NoMatch(closest_ids(ids, query))),
         several => {
             let listed = several.iter().take(MAX_LISTED).map(|position| ids[*position].to_owned());
             Err(LookupError::Ambiguous(listed.collect(), several.len()))

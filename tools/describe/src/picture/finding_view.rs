@@ -1,9 +1,9 @@
 //! Findings (errors, warnings and notes) prepared for the HTML report, with source excerpts and
 //! counterexamples.
 
-use engine::driver::Run;
-use engine::model::TRACE;
+use audit::run::Run;
 use eval::show::Names;
+use instances::TRACE;
 use lang::diag::{Diagnostic, Label};
 use lang::ids::Id;
 use lang::source::{SourceMap, Span};
@@ -109,15 +109,15 @@ pub struct Counterexample {
 
 /// The findings of a run: front-end diagnostics, then the others by priority, then problems of the whole run.
 pub fn finding_views(run: &Run, verdict: &Verdict, request: &Request) -> Vec<FindingView> {
-    let sources = &run.front.sources;
-    let front_end = run.front.diagnostics.iter().map(|diagnostic| finding_view(sources, diagnostic));
+    let sources = &run.problem.sources;
+    let front_end = run.problem.diagnostics.iter().map(|diagnostic| finding_view(sources, diagnostic));
     let mut stories: Vec<FindingView> = front_end.collect();
     let mut found = verdict.findings.clone();
     found.sort_by_key(|finding| finding.priority);
     for finding in found {
         let mut story = finding_view(sources, &finding.diagnostic);
         story.notes.extend(finding.trailing_notes);
-        let tree = run.front.decomposition.as_ref().map(|decomposition| &decomposition.tree);
+        let tree = run.decomposition.as_ref().map(|decomposition| &decomposition.tree);
         let obligation = finding.obligation.map(ObligationIdx::from_index);
         let id = obligation.zip(tree).map(|(idx, tree)| tree.obligations[idx].id.clone());
         story.obligation = id;
@@ -257,7 +257,7 @@ fn counterexample(description: CounterexampleText) -> Counterexample {
 /// draw cannot be evaluated in it.
 fn drawings(run: &Run, obligation: ObligationIdx, request: &Request) -> Vec<(&'static str, String)> {
     let verdict = run.proof.as_ref().and_then(|proof| proof.verdicts.obligations.get(&obligation));
-    let (Some(module), Some(found)) = (&run.front.typed, verdict.and_then(counterexample_states)) else {
+    let (Some(module), Some(found)) = (&run.problem.typed, verdict.and_then(counterexample_states)) else {
         return Vec::new();
     };
     let names = Names::new(module, &found.instance);

@@ -7,12 +7,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::attempt::Finding;
-use engine::driver::{Proof, Run};
-use engine::evidence::search::has_failed;
+use audit::run::{Proof, Run};
+use audit::statuses::has_failed;
 use indexmap::IndexMap;
 use lang::typed::FactKind;
 use serde::Serialize;
+use sorted_prover::attempt::Finding;
 use studies::vacuity::usage::{Item, ProofUses};
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
@@ -87,7 +87,7 @@ impl Graph {
     #[must_use]
     pub fn described(mut self, run: &Run) -> Self {
         for name in self.nodes.iter_mut().map(|node| &mut node.name).chain([&mut self.subject]) {
-            *name = run.front.unnamed.describe(name);
+            *name = run.problem.unnamed.describe(name);
         }
         self
     }
@@ -112,7 +112,7 @@ impl Graph {
 
 /// For each invariant with several conjuncts, the graph of the conjuncts' dependencies and users.
 pub fn conjunct_graphs(run: &Run) -> Vec<Graph> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let uses = ProofUses::new(decomposition, proof);
@@ -167,7 +167,7 @@ fn conjunct_graph(
             name: conjunct.name.clone(),
             kind: NodeKind::Conjunct,
             standing: conjunct.obligations.iter().any(is_open).then_some("not-proved"),
-            text: source_excerpt(&run.front.sources, conjunct.span),
+            text: source_excerpt(&run.problem.sources, conjunct.span),
         };
         (NodeKey::Conjunct(position), node)
     }));
@@ -219,7 +219,7 @@ fn count_uses(
 
 /// The graph of the facts that each theorem uses, according to the cores of its obligations.
 pub fn theorem_graph(run: &Run) -> Option<Graph> {
-    let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
+    let (proof, decomposition) = (run.proof.as_ref()?, run.decomposition.as_ref()?);
     let tree = &decomposition.tree;
     let mut counts = EdgeCounts::new();
     for (plan, verdict) in tree.theorems.iter().zip(&proof.verdicts.theorems) {
@@ -231,6 +231,10 @@ pub fn theorem_graph(run: &Run) -> Option<Graph> {
                 NodeKey::Fact(plan.fact),
                 used_facts(decomposition, proof, *idx).into_iter(),
             );
+        }
+        let of_kernel = run.kernel_proof(plan.fact).filter(|_| !verdict.goals.is_empty());
+        for used in of_kernel.map_or_default(problem::proof::Proof::premises) {
+            counts.entry((NodeKey::Fact(used), NodeKey::Fact(plan.fact))).or_default().0 += 1;
         }
     }
     let module = &decomposition.program.module;
@@ -300,7 +304,7 @@ fn fact_node(run: &Run, proof: &Proof, decomposition: &Decomposition, fact_idx: 
             FactKind::Theorem => NodeKind::Theorem,
         },
         standing: theorem.map(|(_, verdict)| verdict.status.name()),
-        text: run.front.sources.text(fact.statement.span).to_owned(),
+        text: run.problem.sources.text(fact.statement.span).to_owned(),
     }
 }
 

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use engine::driver::Proof;
-use engine::statuses::ObligationVerdict;
+use audit::run::Proof;
+use audit::statuses::ObligationVerdict;
 use serde::Serialize;
 use vcgen::obligation::{ClosingMethod, ObligationIdx, ProofTree};
 use verdict::obligation::VacuityVerdict;
@@ -173,7 +173,8 @@ pub fn marks(tree: &ProofTree, proof: &Proof) -> Marks {
     marks
 }
 
-fn of_verdict(verdict: &ObligationVerdict) -> Mark {
+/// The mark of an obligation with this verdict.
+pub(super) fn of_verdict(verdict: &ObligationVerdict) -> Mark {
     match verdict {
         ObligationVerdict::Proved(means) => Mark::from(*means),
         ObligationVerdict::Blocked { .. } => Mark::Blocked,

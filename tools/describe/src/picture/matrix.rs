@@ -7,11 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::attempt::Attempt;
-use engine::driver::{Proof, Run};
-use engine::statuses::TheoremVerdict;
+use audit::run::{Proof, Run};
+use audit::statuses::TheoremVerdict;
 use indexmap::{IndexMap, IndexSet};
 use serde::Serialize;
+use sorted_prover::attempt::Attempt;
 use vcgen::obligation::{Conjunct, ObligationIdx, ObligationKind, ProofTree, TheoremPlan};
 
 use super::mark::{Mark, Marks, marks};
@@ -71,7 +71,7 @@ pub fn cost_class(rlimit: u64) -> usize {
 
 /// The matrices of a run, in the order of its theorems.
 pub fn matrices(run: &Run) -> Vec<Matrix> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let tree = &decomposition.tree;
@@ -116,7 +116,7 @@ fn matrix(
     };
     let of_conjunct = |(row, conjunct): (usize, &Conjunct)| Row {
         name: conjunct.name.clone(),
-        text: Some(source_excerpt(&run.front.sources, conjunct.span)),
+        text: Some(source_excerpt(&run.problem.sources, conjunct.span)),
         is_helper: false,
         cells: cells(row),
     };
@@ -146,7 +146,7 @@ fn obligations(tree: &ProofTree, proof: &Proof, plan: &TheoremPlan) -> Vec<Oblig
             | ObligationKind::Postcondition { .. }
             | ObligationKind::Vacuity => false,
         };
-        is_shown && engine::statuses::root_node(tree, obligation.node) == plan.node
+        is_shown && sorted_prover::selected::root_node(tree, obligation.node) == plan.node
     };
     proof.attempts.keys().copied().filter(belongs).collect()
 }

@@ -7,23 +7,23 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use engine::driver::{Run, needed};
-use engine::scope::Scopes;
-use engine::{identity, imported};
+use audit::run::{Run, needed};
+use audit::scope::Scopes;
+use engine::identity;
 use indexmap::IndexMap;
-use lang::ids::Id;
 use lang::source::Span;
 use lang::typed::{FactKind, Inherited};
 use report::json::millis;
 use serde::Serialize;
+use sorted_prover::imported;
 use studies::size;
-use vcgen::obligation::{ObligationIdx, TheoremPlan};
+use vcgen::obligation::TheoremPlan;
 use verdict::Verdict;
 use verdict::gate::Passage;
 use verdict::obligation::VacuityVerdict;
 use verdict::theorem::TheoremStatus;
 
-use super::mark::{Mark, marks};
+use super::mark::{Mark, marks, of_verdict};
 use super::texts::{declaration, source_excerpt};
 use super::tree::{StatusBadge, status_class};
 use crate::assumptions::assumptions_for_html;
@@ -132,13 +132,12 @@ pub struct AssumedFact {
 
 /// Computes the summary statistics of a run.
 pub fn statistics(run: &Run) -> Option<Statistics> {
-    let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
+    let (proof, decomposition) = (run.proof.as_ref()?, run.decomposition.as_ref()?);
     let tree = &decomposition.tree;
-    let needed = needed(proof);
-    let marks = marks(tree, proof);
+    let needed = needed_costs(run);
     let mut tally: BTreeMap<Mark, usize> = BTreeMap::new();
-    for mark in needed.iter().filter_map(|idx| marks.get(idx)) {
-        *tally.entry(*mark).or_default() += 1;
+    for obligation in &needed {
+        *tally.entry(obligation.mark).or_default() += 1;
     }
     let vacuity = &proof.verdicts.vacuity;
     let is_proved = |status: &TheoremStatus| *status == TheoremStatus::Proved;
@@ -147,15 +146,15 @@ pub fn statistics(run: &Run) -> Option<Statistics> {
         n_theorems_proved: proof.verdicts.theorems.iter().filter(|it| is_proved(&it.status)).count(),
         n_obligations: needed.len(),
         tally,
-        rlimit: needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|it| it.rlimit).sum(),
-        time_ms: millis(run.front.times.total()),
+        rlimit: needed.iter().map(|obligation| obligation.rlimit).sum(),
+        time_ms: millis(run.problem.times.total()),
         n_checks: vacuity.iter().filter(|it| !matches!(it, VacuityVerdict::NotSelected)).count(),
         n_contradictory: vacuity
             .iter()
             .filter(|it| matches!(it, VacuityVerdict::Contradictory { .. }))
             .count(),
         n_hints: tree.theorems.iter().filter(|plan| plan.root).map(|plan| plan.hints).sum(),
-        n_proof_lines: size::size(&run.front).proof,
+        n_proof_lines: size::size(&run.problem).proof,
         tool: identity::VERSION.to_owned(),
         solver: identity::z3_version(),
     })
@@ -163,14 +162,15 @@ pub fn statistics(run: &Run) -> Option<Statistics> {
 
 /// The theorems of a run.
 pub fn theorems(run: &Run, judged: &Verdict) -> Vec<Theorem> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let (tree, scopes) = (&decomposition.tree, Scopes::of(run));
-    let one = |((plan, verdict), theorem): ((&TheoremPlan, &engine::statuses::TheoremVerdict), _)| {
+    let one = |((plan, verdict), theorem): ((&TheoremPlan, &audit::statuses::TheoremVerdict), _)| {
         let passage = judged.passage(theorem);
         let statement = decomposition.program.module.facts[plan.fact].statement.span;
         let attempts = verdict.needed.iter().filter_map(|idx| proof.attempts.get(idx));
+        let goals = verdict.goals.iter().map(|goal| &proof.verdicts.kernel.goals[*goal]);
         let simulates = simulated_steps(proof, plan, verdict).into_iter();
         Theorem {
             name: plan.name.clone(),
@@ -190,11 +190,11 @@ pub fn theorems(run: &Run, judged: &Verdict) -> Vec<Theorem> {
             },
             scope: (scopes.as_ref().filter(|_| verdict.status == TheoremStatus::Proved))
                 .and_then(|scopes| Some(scopes.of_theorem(plan.fact)?.text())),
-            text: run.front.sources.text(statement).to_owned(),
-            line: run.front.sources.line_col(plan.span).0,
-            by: verdict.alternative.map(|idx| plan.alternatives[idx].name.clone()),
-            n_obligations: verdict.needed.len(),
-            rlimit: attempts.map(|attempt| attempt.rlimit).sum(),
+            text: run.problem.sources.text(statement).to_owned(),
+            line: run.problem.sources.line_col(plan.span).0,
+            by: proof.verdicts.method(plan, verdict).map(str::to_owned),
+            n_obligations: verdict.needed.len() + verdict.goals.len(),
+            rlimit: attempts.map(|attempt| attempt.rlimit).chain(goals.map(|it| it.goal.rlimit)).sum(),
             uses: verdict.uses.iter().cloned().collect(),
             blocked_on: match &verdict.status {
                 TheoremStatus::Blocked { on } => on.clone(),
@@ -215,7 +215,7 @@ pub fn theorems(run: &Run, judged: &Verdict) -> Vec<Theorem> {
 
 /// The actions that the next-state relation was split into, in the order of their obligations.
 pub fn actions(run: &Run) -> Vec<Action> {
-    let Some(decomposition) = &run.front.decomposition else { return Vec::new() };
+    let Some(decomposition) = &run.decomposition else { return Vec::new() };
     let mut found: IndexMap<String, Span> = IndexMap::new();
     for obligation in &decomposition.tree.obligations {
         if let Some(action) = obligation.action {
@@ -223,7 +223,7 @@ pub fn actions(run: &Run) -> Vec<Action> {
         }
     }
     let action = |(name, span): (String, Span)| {
-        let text = run.front.sources.text(declaration(&run.front, span)?);
+        let text = run.problem.sources.text(declaration(&run.problem, span)?);
         Some(Action { name, text: text.trim_end().to_owned() })
     };
     found.into_iter().filter_map(action).collect()
@@ -231,27 +231,34 @@ pub fn actions(run: &Run) -> Vec<Action> {
 
 /// The most expensive obligations that the theorems need.
 pub fn costliest(run: &Run) -> Vec<ExpensiveObligation> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let mut costliest = needed_costs(run);
+    costliest.retain(|obligation| obligation.rlimit > 0);
+    costliest.sort_by_key(|obligation| Reverse(obligation.rlimit));
+    costliest.truncate(N_COSTLIEST);
+    let most = costliest.first().map_or(1, |obligation| obligation.rlimit);
+    costliest.into_iter().map(|it| ExpensiveObligation { percent: percent(it.rlimit, most), ..it }).collect()
+}
+
+/// The obligations and the goals of the kernel that the theorems need, without percentages.
+fn needed_costs(run: &Run) -> Vec<ExpensiveObligation> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
-    let tree = &decomposition.tree;
-    let marks = marks(tree, proof);
-    let cost = |idx: &ObligationIdx| proof.attempts.get(idx).map_or(0, |attempt| attempt.rlimit);
-    let mut costliest: Vec<ObligationIdx> = needed(proof).into_iter().filter(|idx| cost(idx) > 0).collect();
-    costliest.sort_by_key(|idx| (Reverse(cost(idx)), idx.index()));
-    costliest.truncate(N_COSTLIEST);
-    let most = costliest.first().map_or(1, cost);
-    let one = |idx: &ObligationIdx| {
-        let (attempt, mark) = (proof.attempts.get(idx)?, marks.get(idx)?);
-        Some(ExpensiveObligation {
-            id: tree.obligations[*idx].id.clone(),
-            mark: *mark,
-            rlimit: attempt.rlimit,
-            time_ms: millis(attempt.time),
-            percent: percent(attempt.rlimit, most),
-        })
+    let marks = marks(&decomposition.tree, proof);
+    let obligations = needed(proof).into_iter().map(|idx| {
+        let attempt = &proof.attempts[&idx];
+        (&decomposition.tree.obligations[idx].id, marks[&idx], attempt.rlimit, millis(attempt.time))
+    });
+    let goals =
+        run.kernel_goals().map(|it| (&it.id, of_verdict(&proof.verdicts.of_goal(it)), it.goal.rlimit, 0.0));
+    let cost = |(id, mark, rlimit, time_ms): (&String, _, _, _)| ExpensiveObligation {
+        id: id.clone(),
+        mark,
+        rlimit,
+        time_ms,
+        percent: 0.0,
     };
-    costliest.iter().filter_map(one).collect()
+    obligations.chain(goals).map(cost).collect()
 }
 
 /// A ratio as a percentage with one decimal place.
@@ -262,10 +269,10 @@ fn percent(part: u64, whole: u64) -> f64 {
 
 /// Lists the assumptions, axioms, implicit assumptions, omitted theorems and imported theorems.
 pub fn assumed(run: &Run) -> Vec<AssumedFact> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
-    let sources = &run.front.sources;
+    let sources = &run.problem.sources;
     let module = &decomposition.program.module;
     let location = |span: Span| format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
     let given = module.facts.iter().filter_map(|fact| {

@@ -1,9 +1,9 @@
 //! Interns the formulas and source excerpts that many obligations share.
 
-use engine::driver::Front;
 use indexmap::IndexSet;
 use lang::ast::Unit;
 use lang::source::{SourceMap, Span};
+use problem::Problem;
 use serde::Serialize;
 
 /// Source excerpts with more lines than this are truncated.
@@ -79,8 +79,8 @@ pub fn source_excerpt(sources: &SourceMap, span: Span) -> String {
 }
 
 /// The span of the declaration that contains a name.
-pub fn declaration(front: &Front, name: Span) -> Option<Span> {
-    let modules = std::iter::once(&front.ast).chain(&front.library);
+pub fn declaration(problem: &Problem, name: Span) -> Option<Span> {
+    let modules = std::iter::once(&problem.ast).chain(&problem.library);
     let holds = |unit: &&Unit| {
         let span = unit.span;
         span.file == name.file && span.start <= name.start && name.end <= span.end

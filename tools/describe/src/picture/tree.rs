@@ -8,21 +8,24 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::attempt::{Finding, without_withdrawn};
-use engine::driver::{Proof, Run, needed};
-use engine::wording::kind_name;
+use audit::run::{Proof, Run, needed};
+use indexmap::IndexMap;
 use lang::source::Span;
+use problem::ledger::reported::ReportedGoal;
+use problem::proof::{GoalKind, Proof as KernelProof};
 use report::json::millis;
 use serde::Serialize;
+use sorted_prover::attempt::{Finding, without_withdrawn};
+use sorted_prover::wording::kind_name;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::{GOAL, hypothesis_of};
-use vcgen::obligation::{Hypothesis, NodeId, ObligationIdx, ObligationKind, Source};
+use vcgen::obligation::{Hypothesis, NodeId, ObligationIdx, ObligationKind, Source, TheoremPlan};
 use vcgen::print::SharedPrinter;
 use verdict::theorem::TheoremStatus;
 
-use super::mark::{Mark, Marks, marks};
+use super::mark::{Mark, Marks, marks, of_verdict};
 use super::texts::{Dependency, TextKind, TextTable, source_excerpt};
-use crate::record::obligations::outcome;
+use crate::record::obligations::{kind_of, outcome};
 
 /// A node of the tree.
 #[derive(Clone, Debug, Serialize)]
@@ -96,7 +99,7 @@ pub struct Leaf {
 
 /// Builds the tree of a run: a root for each theorem, and for obligations that belong to none.
 pub fn tree(run: &Run, texts: &mut TextTable) -> Vec<TreeNode> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let mut builder = TreeBuilder {
@@ -115,6 +118,33 @@ pub fn tree(run: &Run, texts: &mut TextTable) -> Vec<TreeNode> {
 }
 
 impl TreeNode {
+    /// A node without children.
+    fn new(path: &str, name: &str, title: &str, leaf: Option<Leaf>) -> Self {
+        Self {
+            path: path.to_owned(),
+            name: name.to_owned(),
+            title: title.to_owned(),
+            standing: None,
+            tally: leaf.iter().map(|leaf| (leaf.mark, 1)).collect(),
+            rlimit: leaf.as_ref().map_or(0, |leaf| leaf.rlimit),
+            untried: 0,
+            children: Vec::new(),
+            leaf,
+        }
+    }
+
+    /// Counts a child, and keeps it if something in it was attempted.
+    fn adopt(&mut self, child: Self) {
+        self.rlimit += child.rlimit;
+        self.untried += child.untried;
+        for (mark, n) in &child.tally {
+            *self.tally.entry(*mark).or_default() += n;
+        }
+        if !child.tally.is_empty() {
+            self.children.push(child);
+        }
+    }
+
     /// Whether the subtree has no attempted obligation and no status worth showing.
     fn is_idle(&self) -> bool {
         self.tally.is_empty() && self.standing.as_ref().is_none_or(|it| it.mood == "idle")
@@ -127,18 +157,22 @@ fn node_statuses(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeI
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
         let is_proved = verdict.status == TheoremStatus::Proved;
         for (position, alternative) in plan.alternatives.iter().enumerate() {
-            let is_chosen = verdict.alternative == Some(position);
-            let (word, mood) = match (is_chosen, is_proved) {
-                (true, true) => ("proves it", "good"),
-                (true, false) => ("came closest", "open"),
-                (false, _) => ("not needed", "idle"),
-            };
-            all.insert(alternative.node, StatusBadge { word: word.to_owned(), mood });
+            all.insert(alternative.node, rule_badge(verdict.alternative == Some(position), is_proved));
         }
         let mood = status_class(&verdict.status);
         all.insert(plan.node, StatusBadge { word: verdict.status.label().to_owned(), mood });
     }
     all
+}
+
+/// The status of a way to prove a theorem.
+fn rule_badge(is_chosen: bool, is_proved: bool) -> StatusBadge {
+    let (word, mood) = match (is_chosen, is_proved) {
+        (true, true) => ("proves it", "good"),
+        (true, false) => ("came closest", "open"),
+        (false, _) => ("not needed", "idle"),
+    };
+    StatusBadge { word: word.to_owned(), mood }
 }
 
 /// The CSS class of a status: `good`, `open`, `bad`, or `idle`.
@@ -170,36 +204,83 @@ impl TreeBuilder<'_> {
     fn build_node(&mut self, node_id: NodeId, above: &str) -> TreeNode {
         let node = &self.decomposition.tree.nodes[node_id];
         let name = node.path.strip_prefix(above).map_or(node.path.as_str(), |it| it.trim_start_matches('.'));
+        let leaf = node.obligation.and_then(|idx| self.build_leaf(idx));
         let mut branch = TreeNode {
-            path: node.path.clone(),
-            name: name.to_owned(),
-            title: node.title.clone(),
             standing: self.statuses.get(&node_id).cloned(),
-            tally: BTreeMap::new(),
-            rlimit: 0,
-            untried: 0,
-            children: Vec::new(),
-            leaf: node.obligation.and_then(|idx| self.build_leaf(idx)),
+            untried: usize::from(node.obligation.is_some() && leaf.is_none()),
+            ..TreeNode::new(&node.path, name, &node.title, leaf)
         };
-        match &branch.leaf {
-            Some(leaf) => {
-                branch.tally.insert(leaf.mark, 1);
-                branch.rlimit = leaf.rlimit;
-            }
-            None => branch.untried = node.obligation.map_or(0, |_| 1),
-        }
         for child in &node.children {
-            let child = self.build_node(*child, &node.path);
-            branch.rlimit += child.rlimit;
-            branch.untried += child.untried;
-            for (mark, n) in &child.tally {
-                *branch.tally.entry(*mark).or_default() += n;
-            }
-            if !child.tally.is_empty() {
-                branch.children.push(child);
-            }
+            branch.adopt(self.build_node(*child, &node.path));
+        }
+        let theorems = &self.decomposition.tree.theorems;
+        if let Some(plan) = theorems.iter().find(|plan| plan.node == node_id) {
+            self.build_kernel_proof(plan).into_iter().for_each(|proof| branch.adopt(proof));
         }
         branch.collapse_single_child()
+    }
+
+    /// The node of the kernel's proof of a theorem, with the goals that no earlier theorem has.
+    fn build_kernel_proof(&mut self, plan: &TheoremPlan) -> Option<TreeNode> {
+        let proof = self.run.kernel_proof(plan.fact)?;
+        let title = if proof.induction.is_some() { "untyped proof" } else { "written proof" };
+        let goals: Vec<&ReportedGoal> =
+            self.run.kernel_goals().filter(|goal| goal.theorem == plan.fact).collect();
+        let is_proved = self.run.proved_theorems().any(|theorem| theorem == plan.fact);
+        let node = self.build_goals(&format!("{}.{}", plan.name, proof.method), title, &goals);
+        Some(TreeNode { standing: Some(rule_badge(true, is_proved)), ..node })
+    }
+
+    /// The node at a path, with the goals whose ids begin with it.
+    fn build_goals(&mut self, path: &str, title: &str, goals: &[&ReportedGoal]) -> TreeNode {
+        let mut node = TreeNode::new(path, path.rsplit('.').next().unwrap_or(path), title, None);
+        // A step may be a goal and have others below it.
+        let mut groups = IndexMap::<(&str, bool), Vec<&ReportedGoal>>::new();
+        for goal in goals {
+            let below = &goal.id[path.len() + 1..];
+            groups
+                .entry(below.split_once('.').map_or((below, true), |(segment, _)| (segment, false)))
+                .or_default()
+                .push(goal);
+        }
+        for ((segment, is_leaf), goals) in groups {
+            let path = format!("{path}.{segment}");
+            node.adopt(if is_leaf {
+                TreeNode::new(&path, segment, &goals[0].goal.title, Some(self.build_goal(goals[0])))
+            } else {
+                self.build_goals(&path, title, &goals).collapse_single_child()
+            });
+        }
+        node
+    }
+
+    fn build_goal(&mut self, reported: &ReportedGoal) -> Leaf {
+        let (goal, verdict) = (&reported.goal, self.proof.verdicts.of_goal(reported));
+        let kind = kind_of(&goal.kind);
+        let [title, ..] = kind.descriptions();
+        let premises = self
+            .run
+            .kernel_proof(reported.theorem)
+            .filter(|_| goal.kind == GoalKind::Whole)
+            .map_or_default(KernelProof::premises);
+        Leaf {
+            id: reported.id.clone(),
+            kind: kind_name(&kind),
+            title,
+            mark: of_verdict(&verdict),
+            detail: outcome(&verdict).1,
+            is_needed: true,
+            rlimit: goal.rlimit,
+            time_ms: 0.0,
+            stage: 0,
+            source: self.intern_source(goal.span),
+            action: None,
+            goal: self.texts.intern(TextKind::Goal, "", &goal.title, Vec::new()),
+            used: Vec::new(),
+            others: Vec::new(),
+            background: goal.core.clone(),
+            rests_on: premises.into_iter().map(|fact| self.run.name(fact).to_owned()).collect(),
+        }
     }
 
     fn build_leaf(&mut self, idx: ObligationIdx) -> Option<Leaf> {
@@ -267,7 +348,7 @@ impl TreeBuilder<'_> {
 
     /// Interns the source lines under a span.
     fn intern_source(&mut self, span: Span) -> usize {
-        let sources = &self.run.front.sources;
+        let sources = &self.run.problem.sources;
         let location = format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
         self.texts.intern(TextKind::Source, &location, &source_excerpt(sources, span), Vec::new())
     }

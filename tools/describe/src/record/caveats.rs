@@ -1,9 +1,10 @@
 //! What a report adds to its verdict, because a reader of the verdict alone would be misled.
 
-use engine::driver::{Purpose, Run, RunLimit};
-use engine::model::CheckEnd;
-use engine::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
+use audit::run::Run;
+use audit::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use indexmap::{IndexMap, IndexSet};
+use instances::CheckEnd;
+use problem::method::RunLimit;
 use verdict::conclusion::Caveat;
 use verdict::record::Caveats;
 use verdict::wording::{listed, listed_up_to};
@@ -91,9 +92,8 @@ fn never_taken(run: &Run) -> Option<Caveat> {
 /// That the model check before a proof has not seen all states, if so. That of `try` is not meant to, unless the
 /// proof leaves out an override.
 fn incomplete_check(run: &Run) -> Option<String> {
-    let is_covered = matches!(run.front.purpose, Purpose::Judge(_))
-        && run.wider().is_empty()
-        && run.model.iter().all(|it| it.dropped.is_empty());
+    let is_covered =
+        run.judging.is_some() && run.wider().is_empty() && run.model.iter().all(|it| it.dropped.is_empty());
     let is_incomplete =
         |end: &CheckEnd| matches!(end, CheckEnd::NotChecked(_)) || (*end == CheckEnd::Stopped && !is_covered);
     let incomplete = run.model.as_ref().filter(|outcome| is_incomplete(&outcome.check.end));
@@ -104,7 +104,7 @@ fn incomplete_check(run: &Run) -> Option<String> {
 fn limit(run: &Run) -> Option<String> {
     let text = match run.proof.as_ref()?.limit? {
         RunLimit::Search => "the search reached its limit (`--search`)",
-        RunLimit::Stopped(reason) => engine::wording::stop_text(reason),
+        RunLimit::Stopped(reason) => resources::stop_text(reason),
     };
     Some(text.to_owned())
 }

@@ -1,20 +1,20 @@
 //! The result for the configured model, and the family of models that the proofs cover.
 
-use engine::configuration::NO_FILE;
-use engine::driver::families::WiderProof;
-use engine::driver::{Front, Run};
-use engine::model::CheckEnd;
-use engine::model::outcome::ModelOutcome;
-use engine::scope::Scopes;
+use audit::model::outcome::ModelOutcome;
+use audit::run::{Run, WiderProof};
+use audit::scope::Scopes;
+use instances::CheckEnd;
 use lang::diag::{Code, Diagnostic};
+use problem::Problem;
+use project::configuration::NO_FILE;
 use vcgen::obligation::TheoremPlan;
 use verdict::family::Family;
 use verdict::model::{Model, ModelEnd};
 use verdict::theorem::TheoremStatus;
 
 /// The result for the model of a module.
-pub fn model(front: &Front, outcome: &ModelOutcome) -> Model {
-    let configs = front.model.iter().map(|model| &model.configuration().config);
+pub fn model(problem: &Problem, outcome: &ModelOutcome) -> Model {
+    let configs = problem.model.iter().map(|model| &model.configuration().config);
     let names =
         configs.flat_map(|config| config.invariants.iter().chain(&config.properties)).map(|name| &name.text);
     Model {
@@ -62,7 +62,7 @@ pub(super) fn family(run: &Run) -> Family {
 fn without_wider(run: &Run) -> Family {
     // The scope and the conditions are those of the configured module, in which such a theorem may be false.
     if super::steps::is_as_written(run) {
-        let model = run.front.model.as_ref();
+        let model = run.problem.model.as_ref();
         let assumed = Vec::from_iter(model.and_then(|model| model.configuration().assumed.clone()));
         return Family {
             remark: Some("for the module that their proofs are about"),
@@ -86,7 +86,7 @@ fn without_wider(run: &Run) -> Family {
 pub(super) fn result_in_model(run: &Run, plan: &TheoremPlan, status: &TheoremStatus) -> Option<&'static str> {
     let outcome = run.model.as_ref().filter(|_| status.is_open())?;
     let holds =
-        outcome.check.end == CheckEnd::Complete && run.front.model.as_ref()?.is_configured(&plan.name);
+        outcome.check.end == CheckEnd::Complete && run.problem.model.as_ref()?.is_configured(&plan.name);
     let is_false =
         |found: &Diagnostic| found.code == Code("outside-model") && found.primary.span == plan.span;
 

@@ -1,8 +1,8 @@
 //! The command that helps most with a finding.
 
-use engine::driver::Run;
-use engine::search::INFERENCE;
+use audit::run::Run;
 use lang::ids::Id;
+use sorted_prover::search::INFERENCE;
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 use verdict::finding::{Finding, Priority};
 
@@ -18,14 +18,14 @@ pub(super) fn of(run: &Run, request: &Request, finding: &Finding) -> Option<Stri
 }
 
 fn of_obligation(run: &Run, request: &Request, idx: ObligationIdx, priority: Priority) -> Option<String> {
-    let tree = &run.front.decomposition.as_ref()?.tree;
+    let tree = &run.decomposition.as_ref()?.tree;
     let obligation = &tree.obligations[idx];
     let is_induction = matches!(obligation.kind, ObligationKind::Consecution { .. });
     let has_inferred = run.model.is_some() && tree.notes.iter().any(|note| note.starts_with(INFERENCE));
     // A further conjunct cannot help to prove that the others hold initially.
     let may_lack_conjuncts = obligation.kind != ObligationKind::Initiation;
     let has_apalache_options = !request.apalache.arguments().is_empty();
-    let command = |prefix: &str| request.command(prefix, &run.front.file);
+    let command = |prefix: &str| request.command(prefix, &run.problem.file);
 
     Some(match priority {
         Priority::Refutation => format!("fix the specification or the property, then `{}`", command("")),
@@ -57,7 +57,7 @@ fn of_obligation(run: &Run, request: &Request, idx: ObligationIdx, priority: Pri
 
 /// The command with which the user can supply the conjuncts that an invariant lacks.
 fn conjuncts_step(run: &Run, request: &Request) -> Option<String> {
-    let command = |prefix: &str| request.command(prefix, &run.front.file);
+    let command = |prefix: &str| request.command(prefix, &run.problem.file);
     // `try` has neither these options nor `--invariant`.
     if !request.apalache.arguments().is_empty() {
         return Some(format!("add the missing conjuncts to the invariant, then `{}`", command("")));

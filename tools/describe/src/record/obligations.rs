@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use engine::attempt::{Attempt, Finding};
-use engine::driver::{Proof, Run, needed};
-use engine::evidence::Reachability;
-use engine::recheck::RecheckResults;
-use engine::statuses::{ObligationVerdict, UnconfirmedCounterexample};
-use engine::wording::{kind_name, reason_text};
+use audit::recheck::RecheckResults;
+use audit::run::{Proof, Run, needed};
+use audit::statuses::{ObligationVerdict, UnconfirmedCounterexample};
 use lang::ids::Id;
+use problem::ledger::{GoalId, ReportedGoal};
+use problem::proof::GoalKind;
 use solver::backend::UnknownReason;
+use sorted_prover::attempt::{Attempt, Finding};
+use sorted_prover::evidence::Reachability;
+use sorted_prover::wording::{kind_name, reason_text};
 use studies::vacuity::contradictions::subject_text;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ClosingMethod, ObligationKind, ProofTree};
@@ -19,7 +21,7 @@ use verdict::wording::listed;
 
 use crate::findings::obligation_counterexample;
 
-/// The attempted obligations other than vacuity checks, by their numbers.
+/// The attempted obligations other than vacuity checks, and then the goals of the kernel, by their numbers.
 pub(super) fn attempted(
     run: &Run,
     proof: &Proof,
@@ -61,7 +63,43 @@ pub(super) fn attempted(
         };
         all.insert(idx.index(), described);
     }
+    let goals = proof.verdicts.kernel_goals();
+    all.extend(goals.map(|(id, goal)| (goal_number(&decomposition.tree, id), kernel_goal(proof, goal))));
     all
+}
+
+/// The number of a goal of the kernel among the obligations of a record.
+pub(super) fn goal_number(tree: &ProofTree, goal: GoalId) -> usize {
+    tree.obligations.len() + goal.index()
+}
+
+fn kernel_goal(proof: &Proof, reported: &ReportedGoal) -> Obligation {
+    let (goal, kind) = (&reported.goal, kind_of(&reported.goal.kind));
+    let (outcome, detail) = outcome(&proof.verdicts.of_goal(reported));
+    Obligation {
+        id: reported.id.clone(),
+        kind: kind_name(&kind),
+        heading: group_heading(&kind),
+        span: goal.span,
+        action: None,
+        outcome,
+        detail,
+        means: Some(Means::Kernel),
+        is_needed: true,
+        core: goal.core.clone(),
+        cost: Cost { rlimit: goal.rlimit, ..Cost::default() },
+        counterexample: None,
+        reach: None,
+    }
+}
+
+/// The kind of obligation whose words reports use for a goal of the kernel.
+pub fn kind_of(kind: &GoalKind) -> ObligationKind {
+    match kind {
+        GoalKind::Initial => ObligationKind::Initiation,
+        GoalKind::Step(branch) => ObligationKind::Consecution { branch: branch.clone() },
+        GoalKind::Consequence | GoalKind::Whole => ObligationKind::Implication,
+    }
 }
 
 /// The result for an obligation, with its reason in words.

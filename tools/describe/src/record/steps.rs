@@ -1,8 +1,8 @@
 //! The answers for the leaves of written proofs.
 
-use engine::driver::Run;
-use engine::written::{CheckedLeaf, LeafAnswer};
-use vcgen::decompose::BY_STEPS;
+use audit::run::Run;
+use problem::proof::STEPS;
+use problem::written::{CheckedLeaf, LeafAnswer};
 use verdict::record::{STEP_ANSWERS, WrittenStep};
 use verdict::wording::counted;
 
@@ -25,7 +25,7 @@ pub(super) fn step(leaf: &CheckedLeaf) -> WrittenStep {
 
 /// `12 written steps: 11 proved, 1 false`
 pub(super) fn note(run: &Run) -> Option<String> {
-    let leaves = run.front.checked_leaves();
+    let leaves = run.checked_leaves();
     let count = |(name, words): &(&str, &str)| {
         Some(leaves.iter().filter(|it| it.answer.name() == *name).count())
             .filter(|n| *n > 0)
@@ -38,7 +38,7 @@ pub(super) fn note(run: &Run) -> Option<String> {
 /// What the conclusion says of the steps that do not hold, and of replacements.
 pub(super) fn clauses(run: &Run) -> Vec<String> {
     let mut clauses = Vec::new();
-    let n_open = run.front.checked_leaves().iter().filter(|leaf| !leaf.answer.holds()).count();
+    let n_open = run.checked_leaves().iter().filter(|leaf| !leaf.answer.holds()).count();
     if n_open > 0 {
         clauses.push(format!("{} not proved", counted(n_open, "written step")));
     }
@@ -50,7 +50,7 @@ pub(super) fn clauses(run: &Run) -> Vec<String> {
 
 /// Whether a written proof counts although the configuration replaces definitions, which it does not know of.
 pub(super) fn is_as_written(run: &Run) -> bool {
-    let mut plans =
-        run.front.decomposition.iter().flat_map(|it| &it.tree.theorems).flat_map(|it| &it.alternatives);
-    plans.any(|it| it.name == BY_STEPS) && run.front.has_replaced_definitions()
+    let has_replaced = run.ledger.written().is_some_and(|written| written.has_replaced_definitions);
+    let mut proofs = run.proof.iter().flat_map(|proof| proof.verdicts.kernel.proofs.values());
+    proofs.any(|it| it.proof.method == STEPS) && has_replaced
 }

@@ -2,33 +2,35 @@
 
 use std::collections::BTreeSet;
 
-use engine::driver::{Proof, Run};
-use engine::load::is_standard_file;
-use engine::scope::Scopes;
-use engine::statuses::checks::{CheckKind, Failure};
-use engine::statuses::{ObligationVerdict, TheoremVerdict};
+use audit::run::{Proof, Run};
+use audit::scope::Scopes;
+use audit::statuses::checks::{CheckKind, Failure};
+use audit::statuses::{ObligationVerdict, TheoremVerdict};
 use indexmap::IndexSet;
 use lang::ids::Id;
+use project::load::is_standard_file;
 use vcgen::decompose::{BY_MODEL_CHECK, Decomposition};
 use vcgen::obligation::{ObligationIdx, TheoremPlan, VacuitySubject};
 use verdict::record::Emptiness;
 use verdict::theorem::{Prover, Theorem};
 
 use super::model::{model, result_in_model};
+use super::obligations::goal_number;
 
 /// All theorems, in order.
 pub(super) fn all(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Vec<Theorem> {
     let (scopes, of_kernel) = (Scopes::of(run), proved_alone(run));
     let theorem = |(plan, verdict): (&TheoremPlan, &TheoremVerdict)| {
-        let method = verdict.alternative.map(|idx| plan.alternatives[idx].name.clone());
+        let method = proof.verdicts.method(plan, verdict).map(str::to_owned);
+        let goals = || verdict.goals.iter().map(|goal| goal_number(&decomposition.tree, *goal));
         let wider = run.wider().iter().find(|it| it.theorems.contains(&plan.name)).map(|it| &it.run);
         let simulated = simulated_steps(proof, plan, verdict).into_iter();
         Theorem {
             name: plan.name.clone(),
             span: plan.span,
             status: verdict.status.clone(),
-            is_of_library: !plan.root && is_standard_file(&run.front.library, plan.span.file),
-            is_configured: run.front.model.as_ref().is_some_and(|it| it.is_configured(&plan.name)),
+            is_of_library: !plan.root && is_standard_file(&run.problem.library, plan.span.file),
+            is_configured: run.problem.model.as_ref().is_some_and(|it| it.is_configured(&plan.name)),
             prover: match method.as_deref() {
                 Some(BY_MODEL_CHECK) if wider.is_none() => Prover::Search,
                 _ if of_kernel.contains(&plan.name) => Prover::Kernel,
@@ -36,10 +38,10 @@ pub(super) fn all(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Ve
             },
             method,
             scope: scopes.as_ref().and_then(|it| it.of_theorem(plan.fact)),
-            wider: wider.and_then(|run| Some(model(&run.front, run.model.as_ref()?))),
+            wider: wider.and_then(|run| Some(model(&run.problem, run.model.as_ref()?))),
             in_model: result_in_model(run, plan, &verdict.status),
-            tried: verdict.tried.iter().map(|idx| idx.index()).collect(),
-            needed: verdict.needed.iter().map(|idx| idx.index()).collect(),
+            tried: verdict.tried.iter().map(|idx| idx.index()).chain(goals()).collect(),
+            needed: verdict.needed.iter().map(|idx| idx.index()).chain(goals()).collect(),
             uses: verdict.uses.clone(),
             simulates: simulated.map(|(action, step)| (action.to_owned(), step.to_owned())).collect(),
             argument: liveness_argument(decomposition, plan).into_iter().map(str::to_owned).collect(),
@@ -108,7 +110,7 @@ fn is_vacuous_by(proof: &Proof, kind: CheckKind) -> bool {
 /// The names of the actions that are never enabled, unless there is another contradiction.
 fn dead_actions(run: &Run, proof: &Proof) -> Option<Vec<String>> {
     let mut names = IndexSet::new();
-    for check in &run.front.decomposition.as_ref()?.tree.vacuity {
+    for check in &run.decomposition.as_ref()?.tree.vacuity {
         match (proof.contradictions.get(&check.obligation), &check.subject) {
             (None, _) => {}
             (Some(found), VacuitySubject::Action { branch, .. }) if found.is_dead_action(check) => {

@@ -3,7 +3,6 @@
 
 use std::fmt::Write as _;
 
-use engine::driver::Front;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Constant, Instance};
 use eval::samples::{Size, most_typical};
@@ -14,6 +13,7 @@ use eval::value::{InfiniteSet, Value};
 use lang::ids::Id as _;
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, LocalId};
+use problem::Problem;
 use vcgen::expr::free_locals;
 
 use super::role::RoleNames;
@@ -35,15 +35,15 @@ const MAX_INPUTS: usize = 64;
 pub(super) fn generate_instance(
     shared: &mut Shared<'_>,
     roles: &[RoleNames],
-    front: &Front,
+    problem: &Problem,
     library: &str,
 ) -> Result<String, String> {
     let system = shared.system;
     let module = &system.terms.module;
-    let configured = front.model.as_ref().and_then(|model| model.named_instance(module));
+    let configured = problem.model.as_ref().and_then(|model| model.named_instance(module));
     let found = configured.or_else(|| {
         let steps = SpecPlan::new(module, &parse_spec(module, &system.specification.formula)?);
-        let samples = front.samples.of_size(&steps, SIZE, &|| false);
+        let samples = problem.samples.of_size(&steps, SIZE, &|| false);
         let instance = most_typical(samples.all.iter())?.instance.clone();
         let names = Names::new(module, &instance);
         Some((instance, names))

@@ -10,9 +10,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow};
-use engine::search::stored::StoredProof;
 use project::files::{self, WriteMode};
 use serde::de::DeserializeOwned;
+use sorted_prover::search::stored::StoredProof;
 use thiserror::Error;
 
 use super::statements::{self, Context};

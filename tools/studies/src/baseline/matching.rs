@@ -270,7 +270,7 @@ mod tests {
             rlimit: None,
             configuration: None,
             context: None,
-            proof: engine::search::stored::StoredProof::default(),
+            proof: sorted_prover::search::stored::StoredProof::default(),
             theorems: vec![theorem],
         }
     }

@@ -127,7 +127,7 @@ fn missing_records(old: &Baseline, new: &Baseline) -> Vec<Finding> {
 
 #[cfg(test)]
 mod tests {
-    use engine::search::stored::StoredProof;
+    use sorted_prover::search::stored::StoredProof;
     use verdict::scope::Scope;
 
     use super::*;

@@ -8,12 +8,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::driver::Front;
-use engine::load::is_standard_file;
 use lang::resolve::{self, UnparsedNames};
 use lang::resolved::{DefId, Expr, ExprKind as K, Level, LocalId, Module};
 use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, FactKind, Quantifier, Time};
+use problem::Problem;
+use project::load::is_standard_file;
 
 /// The number of digits of a digest.
 pub const DIGITS: usize = 16;
@@ -28,11 +28,12 @@ pub struct Context {
 }
 
 /// The digests of a module, and that of each theorem by its name.
-pub fn digests(front: &Front) -> (Context, BTreeMap<String, String>) {
-    let bindings = engine::model::bindings(front.model.as_ref());
+pub fn digests(problem: &Problem) -> (Context, BTreeMap<String, String>) {
+    let bindings = instances::bindings(problem.model.as_ref());
     let options = resolve::Options { bindings, ..resolve::Options::default() };
-    let module = &resolve::resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options).value;
-    let is_users = |span: Span| !is_standard_file(&front.library, span.file);
+    let module =
+        &resolve::resolve_with(&problem.ast, &problem.library, UnparsedNames::default(), &options).value;
+    let is_users = |span: Span| !is_standard_file(&problem.library, span.file);
 
     let mut hasher = Hasher { module, definitions: BTreeMap::new(), bound: Vec::new() };
     for (id, def) in module.defs.iter_enumerated() {

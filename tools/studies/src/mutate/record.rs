@@ -8,13 +8,14 @@ use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use engine::attempt::Solving;
 use engine::identity;
 use indexmap::IndexMap;
 use lang::source::SourceMap;
 use project::files::{self, InputKind, OutputFile, WriteMode};
+use resources::Resources;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use sorted_prover::solving::Solving;
 
 use super::Mutant;
 use super::run::{Fate, MutantResult, MutationOptions};
@@ -141,7 +142,7 @@ pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &MutationOptions<'_>) 
     add(identity::VERSION);
     add(&identity::z3_version());
     let MutationOptions { solving, is_exhaustive } = judging;
-    let Solving { limits, rlimit, search, .. } = solving;
+    let Solving { resources: Resources { limits, .. }, rlimit, search, .. } = solving;
     add(&format!("{limits:?} {rlimit:?} {search:?} {is_exhaustive}"));
     for file in &sources.files {
         add(&file.text);

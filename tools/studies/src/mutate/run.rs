@@ -15,22 +15,25 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Result;
-use engine::attempt::Solving;
-use engine::driver::{self, Front, Run, Until, search_status};
-use engine::event::Event;
-use engine::load::LoadedModule;
-use engine::model::ConfiguredModel;
-use engine::search::stored::StoredProof;
-use engine::select::Selection;
-use engine::statuses::ObligationVerdict;
+use audit::run::{Run, search_status};
+use audit::statuses::ObligationVerdict;
+use engine::driver::{self, Request};
 use indexmap::IndexSet;
+use instances::ConfiguredModel;
 use lang::ast;
 use lang::source::SourceMap;
+use problem::Problem;
+use problem::select::Selection;
+use problem::source::Source;
+use resources::Resources;
+use resources::event::Event;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use solver::backend::Backend;
+use sorted_prover::decomposed::{PLAIN, decompose};
+use sorted_prover::search::stored::StoredProof;
+use sorted_prover::solving::Solving;
 use verdict::exit::ExitStatus;
-use verdict::times::StageTimes;
 
 use self::reason::describe_outcome;
 use self::spec::final_property_indices;
@@ -132,40 +135,40 @@ struct MutantInputs {
 impl MutationTarget {
     /// Whether the original spec is proved. If it is not, its mutants are uninformative.
     pub fn is_proved(&self) -> bool {
-        driver::is_verified(&self.run)
+        audit::run::is_verified(&self.run)
     }
 }
 
 /// Proves a spec and finds its mutants.
 pub fn prepare_target(
     file: &Path,
-    loaded: LoadedModule,
+    source: impl Into<Source>,
     options: &MutationOptions<'_>,
 ) -> Result<MutationTarget> {
-    let table = ResultTable::default();
+    let (source, table) = (source.into(), ResultTable::default());
     let mut inputs = MutantInputs {
         file: file.to_owned(),
         table: table.clone(),
-        sources: loaded.sources.clone(),
-        model: loaded.model.as_ref().map(ConfiguredModel::for_mutant),
+        sources: source.module.sources.clone(),
+        model: source.model.as_ref().map(ConfiguredModel::for_mutant),
         stored: StoredProof::default(),
         uses_kernel: false,
-        modules: std::iter::once(&loaded.root).chain(&loaded.library).cloned().collect(),
+        modules: std::iter::once(&source.module.root).chain(&source.module.library).cloned().collect(),
     };
-    let front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
+    let problem = problem::pose(file, source);
     let record = |worker_idx: usize| -> Box<dyn Backend + Send> {
         Box::new(Recorder { inner: backend(options, worker_idx), table: table.clone() })
     };
     let solving = Solving {
-        backends: &record,
+        resources: Resources { backends: &record, ..options.solving.resources },
         search: None,
         may_redecompose: false,
         may_retry: false,
         ..options.solving
     };
     let prove = |stored: &StoredProof, solving: &Solving<'_>| {
-        let front = Front { stored: Some(stored.clone()), ..front.without_obligations() };
-        driver::prove(front, &Selection::default(), solving)
+        let request = Request { stored: Some(stored.clone()), ..problem.afresh().into() };
+        driver::prove(request, &Selection::default(), solving)
     };
 
     let mut run = prove(&inputs.stored, &solving.sorted_only())?;
@@ -173,8 +176,7 @@ pub fn prepare_target(
         // The mutants get the proof that a search finds for the spec, but no search of their own.
         // `--rlimit` is the budget of a mutant, and would turn the kernel's search off.
         let unlimited = Solving { rlimit: None, ..options.solving };
-        let searched =
-            driver::prove_for_study(front.without_obligations(), &Selection::default(), &unlimited)?;
+        let searched = driver::prove_for_study(problem.afresh(), &Selection::default(), &unlimited)?;
         inputs.uses_kernel = !searched.untyped_theorems().is_empty();
         inputs.stored = searched.proof.map_or_default(|proof| proof.stored);
         run = prove(&inputs.stored, &if inputs.uses_kernel { solving } else { solving.sorted_only() })?;
@@ -191,7 +193,7 @@ fn backend(options: &MutationOptions<'_>, worker_idx: usize) -> Box<dyn Backend 
 
 /// Keeps the candidates that are well formed, dropping those that duplicate the spec or an earlier candidate.
 fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
-    let Some(typed) = &subject.run.front.typed else {
+    let Some(typed) = &subject.run.problem.typed else {
         return;
     };
     let modules: Vec<&ast::Module> =
@@ -201,8 +203,8 @@ fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
     let inputs = &subject.inputs;
     let texts = budget::threads::map(options.solving.n_workers, &candidates, |_, mutant| {
         let is_wanted = !options.solving.stop.is_set();
-        let front = is_wanted.then(|| analyze_mutant(inputs, mutant, Until::Typed))?;
-        front.typed.map(|typed| lang::print_typed::module(&typed))
+        let problem = is_wanted.then(|| analyze_mutant(inputs, mutant))?;
+        problem.typed.map(|typed| lang::print_typed::module(&typed))
     });
     let mut seen = IndexSet::from([lang::print_typed::module(typed)]);
     for (mutant, text) in candidates.into_iter().zip(texts) {
@@ -219,8 +221,8 @@ fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
     }
 }
 
-/// Runs the front end on a mutant, up to the stage `until`.
-fn analyze_mutant(inputs: &MutantInputs, mutant: &Mutant, until: Until) -> Front {
+/// The problem that a mutant poses.
+fn analyze_mutant(inputs: &MutantInputs, mutant: &Mutant) -> Problem {
     // A mutant's module index counts only non-standard modules.
     let user_modules: Vec<usize> =
         (0..inputs.modules.len()).filter(|idx| !inputs.modules[*idx].standard).collect();
@@ -229,11 +231,8 @@ fn analyze_mutant(inputs: &MutantInputs, mutant: &Mutant, until: Until) -> Front
     let mut all = inputs.modules.clone();
     all[user_modules[position]] = changed;
     let root = all.remove(0);
-    let loaded = LoadedModule::from_parsed(inputs.sources.clone(), root, all, inputs.model.clone());
-    Front {
-        stored: Some(inputs.stored.clone()),
-        ..driver::front(&inputs.file, loaded, StageTimes::default(), until)
-    }
+    let source = Source::from_parsed(inputs.sources.clone(), root, all, inputs.model.clone());
+    problem::pose(&inputs.file, source)
 }
 
 /// Runs mutants, calling `on_done` from any thread as each finishes. A mutant that was not finished because
@@ -257,9 +256,9 @@ pub fn run_mutants(
 }
 
 fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<'_>) -> Option<MutantResult> {
-    let front = analyze_mutant(inputs, mutant, Until::Obligations);
-    let Some(decomposition) = &front.decomposition else {
-        let because = front.diagnostics.first().map_or_default(|it| it.message.clone());
+    let decomposed = decompose(analyze_mutant(inputs, mutant), PLAIN);
+    let Some(decomposition) = &decomposed.decomposition else {
+        let because = decomposed.problem.diagnostics.first().map_or_default(|it| it.message.clone());
         return Some(MutantResult { fate: Fate::NoSpec, because });
     };
     let watch = FailureWatch::new(decomposition, options.is_exhaustive);
@@ -279,15 +278,19 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
     // Invariant inference and retries are off: if they could rescue a mutant, its first failure would mean
     // nothing.
     let solving = Solving {
-        n_workers: 1,
-        backends: &make_backend,
-        on_event: &observe_event,
+        resources: Resources {
+            n_workers: 1,
+            backends: &make_backend,
+            on_event: &observe_event,
+            ..options.solving.resources
+        },
         may_prove_untyped: inputs.uses_kernel,
         may_redecompose: false,
         may_retry: false,
         ..options.solving
     };
-    let run = match driver::prove_without_witnesses(front, &Selection::default(), &solving) {
+    let request = Request { stored: Some(inputs.stored.clone()), ..decomposed.into() };
+    let run = match driver::prove_without_witnesses(request, &Selection::default(), &solving) {
         Ok(run) => run,
         Err(error) => return Some(MutantResult { fate: Fate::NoSpec, because: format!("{error:#}") }),
     };
@@ -295,7 +298,7 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
         return None;
     }
     let outcome = match search_status(&run) {
-        ExitStatus::Proved if driver::is_verified(&run) => Fate::Survives,
+        ExitStatus::Proved if audit::run::is_verified(&run) => Fate::Survives,
         // The proof fails with a confirmed counterexample to induction, whether or not its state is
         // reachable.
         ExitStatus::Undecided if has_counterexample(&run) => Fate::Refuted,

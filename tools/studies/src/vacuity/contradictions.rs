@@ -4,10 +4,10 @@
 //! A premise is a *condition* (a guard of an action, or a conjunct of the initial predicate), a conjunct of
 //! the invariant, or a *fact* (an assumption, axiom, lemma or earlier invariant).
 
-use engine::driver::Proof;
-use engine::unfinished::is_untried;
-use engine::vacuity::contradiction::{Contradiction, ContradictionPremise, PremiseKind};
+use audit::run::Proof;
+use audit::unfinished::is_untried;
 use lang::diag::{Code, Diagnostic};
+use sorted_prover::vacuity::contradiction::{Contradiction, ContradictionPremise, PremiseKind};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{VacuityCheck, VacuitySubject};
 use verdict::obligation::VacuityVerdict;

@@ -6,13 +6,14 @@
 
 use std::collections::BTreeSet;
 
-use engine::attempt::{Attempt, Finding, Solving, attempt_from_result};
-use engine::driver::Run;
-use engine::select::Selection;
-use engine::vacuity::conjunct_name;
-use engine::vacuity::solve::{MinimizedCore, is_provable, minimize_hypotheses};
+use audit::run::Run;
 use lang::diag::{Code, Diagnostic};
+use problem::select::Selection;
 use solver::discharge::Job;
+use sorted_prover::attempt::{Attempt, Finding, attempt_from_result};
+use sorted_prover::solving::Solving;
+use sorted_prover::vacuity::conjunct_name;
+use sorted_prover::vacuity::solve::{MinimizedCore, is_provable, minimize_hypotheses};
 use vcgen::decompose::probes::{EnclosingCondition, Probe, ProbeKind, probes};
 use vcgen::obligation::{Hypothesis, Obligation, Source};
 use vcgen::program::Program;
@@ -25,7 +26,7 @@ const BUDGET: u32 = 1_000_000;
 
 /// Runs the selected probes of a run's module.
 pub fn run_probes(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<VacuityRow> {
-    let Some(decomposition) = &run.front.decomposition else {
+    let Some(decomposition) = &run.decomposition else {
         return Vec::new();
     };
     let program = &decomposition.program;

@@ -8,11 +8,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::attempt::Finding;
-use engine::driver::{Proof, Run};
+use audit::run::{Proof, Run};
 use lang::ast::{self, UnitKind};
 use lang::diag::{Code, Diagnostic};
 use lang::typed::FactKind;
+use sorted_prover::attempt::Finding;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Conjunct, NodeId, ObligationIdx, ProofTree, Source};
 use verdict::theorem::TheoremStatus;
@@ -34,7 +34,7 @@ pub enum Item {
 
 /// Checks for unused items. If a theorem is unproved, returns a single inconclusive row.
 pub fn check_usage(run: &Run) -> Vec<VacuityRow> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     if proof.verdicts.is_partial || !proof.verdicts.has_theorem {
@@ -60,7 +60,7 @@ pub fn check_usage(run: &Run) -> Vec<VacuityRow> {
         return Vec::new();
     }
     let uses = ProofUses::new(decomposition, proof);
-    let mut rows = check_facts(&run.front.ast, decomposition, &uses);
+    let mut rows = check_facts(&run.problem.ast, decomposition, &uses);
     rows.extend(check_conjuncts(decomposition, &uses));
     rows
 }
@@ -176,7 +176,14 @@ impl<'a> ProofUses<'a> {
             }
         }
         for (theorem_idx, verdict) in proof.verdicts.theorems.iter().enumerate() {
-            let items = verdict.needed.iter().flat_map(|idx| uses.by_obligation(theorem_idx, *idx)).collect();
+            let mut items: BTreeSet<Item> =
+                verdict.needed.iter().flat_map(|idx| uses.by_obligation(theorem_idx, *idx)).collect();
+            let facts = proof
+                .verdicts
+                .kernel
+                .of(theorems[theorem_idx].fact)
+                .map_or_default(problem::proof::Proof::premises);
+            items.extend(uses.by_sources(&facts.into_iter().map(Source::Fact).collect::<Vec<_>>()));
             uses.by_theorem.insert(theorem_idx, items);
         }
         uses

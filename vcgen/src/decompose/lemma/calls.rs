@@ -9,10 +9,10 @@
 
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind as K, OperatorId, Quantifier, Time};
 
 use super::induction_variable::prefix;
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 

@@ -4,9 +4,9 @@
 //! Sound: bound variables are distinct, so the quantifier can be moved outside the premises and the other
 //! quantifiers. Its domain stays in place as a premise.
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, BuiltinSet, Expr, ExprKind as K, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;

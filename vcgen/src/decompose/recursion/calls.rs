@@ -5,9 +5,9 @@
 //! only under its path condition.
 
 use lang::source::Span;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;

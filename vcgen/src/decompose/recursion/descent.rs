@@ -5,11 +5,11 @@
 //! termination obligations or by the syntactic form of the argument.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier};
 
 use super::measures::Measure;
 use super::{RecursiveDefinition, equation_guard};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr::{self, domain};
 use crate::program::Program;
 

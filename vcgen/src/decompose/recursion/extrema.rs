@@ -4,11 +4,11 @@
 //! The description is only a guess, which [`super::postconditions`] has the solver prove.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, OperatorId};
 
 use super::folds::{call_parts, conditional_recursion, unfold_all};
 use super::traversal::Traversal;
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::{Equation, Program};
 

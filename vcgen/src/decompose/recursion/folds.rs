@@ -5,10 +5,10 @@
 
 mod operation;
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
 use super::traversal::Traversal;
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use operation::Operation;

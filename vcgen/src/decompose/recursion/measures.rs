@@ -14,11 +14,11 @@ use std::collections::BTreeSet;
 
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind, LocalId, Quantifier};
 
 use super::calls::RecursiveCall;
 use super::{RecursiveDefinition, argument, is_integer};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;

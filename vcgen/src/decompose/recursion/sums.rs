@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Comparison, Expr, ExprKind, LocalId, OperatorId, Time};
 
 use super::folds::{Fold, recognize_primed_fold};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};

@@ -5,9 +5,9 @@
 //! left, and true of the one that has none. Each call removes exactly the element that its item comes from.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr::{self, at_most, plus, range};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};

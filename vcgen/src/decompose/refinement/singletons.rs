@@ -5,11 +5,11 @@
 //! proved from the earlier invariants, and then holds before and after each step like them.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use super::subscript_components;
 use crate::action::branches;
-use crate::alpha::is_alpha_equivalent;
 use crate::decompose::AbstractAction;
 use crate::expr;
 use crate::program::Program;

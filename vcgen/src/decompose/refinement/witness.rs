@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
 use lang::source::Span;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier, Time};
 
 use crate::action::{Branch, Step};
-use crate::alpha::{Key, key};
 use crate::expr;
 use crate::obligation::Hypothesis;
 use crate::program::Program;

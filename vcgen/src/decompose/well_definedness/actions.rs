@@ -14,13 +14,13 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use lang::typed::alpha::Key;
 use lang::typed::{Binder, Expr, LocalId, Time, VariableId};
 
 use super::cone::{Cone, with_always};
 use super::open_conditions::OpenConditions;
 use super::typed_variables::{VariableTypes, is_never_taken};
 use crate::action::{Branch, Step};
-use crate::alpha::Key;
 use crate::decompose::specification::Specification;
 use crate::decompose::step_context::{StepContext, StepGoal, branch_context};
 use crate::decompose::tree_builder::TreeBuilder;

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::alpha::AlphaEquivalent;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use crate::action::{Branch, Step, substitute_next_values};
-use crate::alpha::AlphaEquivalent;
 use crate::decompose::facts::is_constant;
 use crate::decompose::step_context::tier;
 use crate::decompose::tree_builder::TreeBuilder;

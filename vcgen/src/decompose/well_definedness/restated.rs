@@ -5,8 +5,9 @@
 //! undefined substitute need not satisfy the implicit ones, so the plan lists the theorems, and the engine checks those
 //! that their proofs use.
 
+use lang::typed::alpha::is_alpha_equivalent;
+
 use super::add_sources;
-use crate::alpha::is_alpha_equivalent;
 use crate::decompose::facts::FactLibrary;
 use crate::decompose::goal::split_into_leaves;
 use crate::decompose::property::Property;

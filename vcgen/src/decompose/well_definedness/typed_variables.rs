@@ -13,12 +13,12 @@ use std::sync::Arc;
 
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
+use lang::typed::alpha::Key;
 use lang::typed::{Expr, ExprKind, Time, VariableId};
 
 use super::cone::{Cone, with_always};
 use super::{state_conditions, states_tautology};
 use crate::action::{Branch, branches};
-use crate::alpha::Key;
 use crate::decompose::consecution::branches_with_stuttering;
 use crate::decompose::property::Property;
 use crate::decompose::specification::Specification;

@@ -53,7 +53,7 @@ pub(in crate::decompose) fn variant_invariants(
             && expr::free_locals(formula).is_empty()
     });
     let mut seen = BTreeSet::new();
-    formulas.retain(|formula| seen.insert(crate::alpha::key(formula)));
+    formulas.retain(|formula| seen.insert(lang::typed::alpha::key(formula)));
     formulas.truncate(MAX_CANDIDATES);
     let span = formulas.first()?.span;
     Some(expr::and(formulas, span))

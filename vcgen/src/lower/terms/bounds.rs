@@ -7,10 +7,10 @@
 
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};
 
 use super::{Lowering, Polarity, implies, not};
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::extremes::extreme;
 use crate::lower::clauses::Labeled;

@@ -21,6 +21,7 @@ mod sums;
 
 use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, key};
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use self::majorities::Majorities;
@@ -28,7 +29,6 @@ use self::sums::Sums;
 use super::super::clauses::Labeled;
 use super::laws::Law;
 use super::{Lowering, Polarity, equal, implies, not};
-use crate::alpha::{Key, key};
 use crate::decompose::tier::REMOTE;
 use crate::expr;
 use crate::rewrite::rewrite_closed;

@@ -6,10 +6,10 @@
 //! only defines it.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use super::{Lowering, Polarity};
-use crate::alpha::is_alpha_equivalent;
 
 /// Whether a domain consists of all sets or functions of some kind, as opposed to explicitly given ones.
 fn is_wide(domain: Option<&Expr>) -> bool {

@@ -5,10 +5,10 @@
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
+use lang::typed::alpha::AlphaEquivalent;
 use lang::typed::{Comparison, Expr, ExprKind as K};
 
 use super::{Lowering, Polarity};
-use crate::alpha::AlphaEquivalent;
 use crate::expr;
 use crate::lower::clauses::Labeled;
 use crate::obligation::Obligation;

@@ -7,9 +7,9 @@
 //! is sound because the body, with the parts substituted for its parameters, is the original description.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Expr, ExprKind, LocalId};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 

@@ -5,9 +5,9 @@
 //! in the new form that happens only if `Q` is false. `\A x \in S : Q` becomes `(\A x \in S : FALSE) \/ Q`,
 //! so that the solver need not find an `x` for each use of `Q`.
 
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
 /// An equivalent formula with some parts moved out of the quantifier; `None` if nothing can be moved.

@@ -4,12 +4,12 @@
 //! The *parts* of a description are the plain values in it, and its *body* is the rest (see `instances.rs`).
 
 use lang::sort::Sort;
+use lang::typed::alpha::key_with;
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};
 
 use super::instances::AbstractedDescription;
 use super::sequences::is_of_numbers;
 use super::{Lowering, NAME, Polarity, equal, implies};
-use crate::alpha::key_with;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;

@@ -4,8 +4,8 @@ use std::sync::atomic::Ordering;
 
 use anyhow::Result;
 use checker::{Confirmation, Limit, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind};
-use engine::load::JAVA_OVERRIDE;
 use project::files;
+use project::load::JAVA_OVERRIDE;
 use report::diagnostics::render_diagnostics;
 
 use super::arguments::Invocation;

@@ -1,9 +1,9 @@
 //! Loads a model as TLC does, with the output of its parser and the formulas of the command line.
 
 use anyhow::{Context as _, Result, ensure};
-use engine::configuration;
-use engine::load::{LoadedModule, add_standard, find_module, load_with};
 use lang::resolve::{Options, Purpose};
+use project::configuration;
+use project::load::{LoadedModule, add_standard, find_module, load_with};
 
 use super::arguments::Invocation;
 use super::messages::code;

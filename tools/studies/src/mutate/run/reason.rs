@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use engine::driver::{Proof, Run, needed};
-use engine::statuses::ObligationVerdict;
+use audit::run::{Proof, Run, needed};
+use audit::statuses::ObligationVerdict;
 use solver::backend::UnknownReason;
 use vcgen::obligation::{ProofTree, VacuitySubject};
 use verdict::obligation::VacuityVerdict;
@@ -14,7 +14,7 @@ use super::Fate;
 /// Describes the evidence for an outcome: an obligation, a theorem, contradictory premises or an internal
 /// error.
 pub(super) fn describe_outcome(run: &Run, outcome: Fate, first_failed: Option<String>) -> String {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return String::new();
     };
     match outcome {

@@ -1,12 +1,13 @@
 //! Finds the final properties of the original spec, which are an input of mutant generation.
 
-use engine::driver::Run;
+use audit::run::Run;
+use problem::proof::GoalKind;
 use vcgen::obligation::ObligationKind;
 
 /// The indices of the root module's final properties: theorems that no other theorem uses and that are not
 /// themselves proved by induction. They are the purpose of the spec.
 pub(super) fn final_property_indices(run: &Run) -> Vec<usize> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else {
         return Vec::new();
     };
     let plans = &decomposition.tree.theorems;
@@ -28,7 +29,12 @@ pub(super) fn final_property_indices(run: &Run) -> Vec<usize> {
                 }
             })
         });
-        !is_used(&plan.name) && !is_induction
+        let is_stepwise = proof
+            .verdicts
+            .kernel
+            .goals_of(plan.fact)
+            .any(|it| matches!(it.goal.kind, GoalKind::Initial | GoalKind::Step(_)));
+        !is_used(&plan.name) && !is_induction && !is_stepwise
     });
     ends.map(|(theorem_idx, _)| theorem_idx).collect()
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use engine::event::Event;
+use resources::event::Event;
 use solver::discharge::Outcome;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Alternative, ObligationKind};

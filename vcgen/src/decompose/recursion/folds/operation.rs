@@ -1,9 +1,9 @@
 //! The operations with which a fold joins a piece to the result of its call.
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Arithmetic, Binder, Expr, ExprKind as K};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::decompose::recursion::traversal::Direction;
 use crate::expr;
 use crate::program::Program;

@@ -9,10 +9,10 @@
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
+use lang::typed::alpha::is_alpha_equivalent;
 use lang::typed::{Arithmetic, Binder, Expr, ExprKind as K, LocalId, OperatorId, Time};
 
 use super::{Pieces, any_number_up_to, up_to};
-use crate::alpha::is_alpha_equivalent;
 use crate::decompose::recursion::folds::call_parts;
 use crate::expr::{self, arithmetic, at_most, number};
 use crate::obligation::{Hypothesis, Role};

@@ -6,10 +6,10 @@
 //! determine how their operands overlap.
 
 use lang::sort::Sort;
+use lang::typed::alpha::{Key, is_alpha_equivalent, key};
 use lang::typed::{BuiltinSet, Expr, ExprKind};
 
 use super::{MAX_COMPARED, arith, at_least, at_most};
-use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::lower::terms::{Lowering, Polarity, equal, implies, not};
 use crate::vc::{AUXILIARY, ArithOp, Term, VcSort};
 

@@ -8,10 +8,10 @@
 //! that each have more than half of its members share one.
 
 use lang::sort::Sort;
+use lang::typed::alpha::key;
 use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K};
 
 use super::{LABEL, arith};
-use crate::alpha::key;
 use crate::decompose::tier::ALL;
 use crate::lower::clauses::Labeled;
 use crate::lower::terms::{Lowering, equal, implies};

@@ -5,9 +5,9 @@
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use lang::typed::{Expr, ExprKind as K, LocalId};
 
-use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::lower::terms::{Lowering, Polarity, equal};
 use crate::rewrite::rewrite_closed;

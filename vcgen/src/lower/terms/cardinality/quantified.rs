@@ -1,9 +1,9 @@
 //! Axioms for measured sets that depend on bound variables, and so have no place in a Venn diagram.
 
 use lang::sort::Sort;
+use lang::typed::alpha::key_with;
 use lang::typed::{Binder, Expr, ExprKind};
 
-use crate::alpha::key_with;
 use crate::expr;
 use crate::lower::terms::laws::Law;
 use crate::lower::terms::{Lowering, Polarity, implies};

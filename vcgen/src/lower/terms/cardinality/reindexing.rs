@@ -5,9 +5,9 @@
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
+use lang::typed::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use lang::typed::{Arithmetic, Expr, ExprKind as K};
 
-use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::decompose::Sum;
 use crate::expr::{self, plus, range};
 use crate::program::Program;

@@ -14,12 +14,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
+use lang::typed::alpha::{AlphaEquivalent, Key, is_alpha_equivalent, key};
 use lang::typed::{Comparison, Expr, ExprKind, Form, LocalId, OperatorId, Time};
 
 use super::diagram::{Region, region_in_area};
 use super::reindexing::{end_points, shifted_copies};
 use super::{arith, at_most};
-use crate::alpha::{AlphaEquivalent, Key, is_alpha_equivalent, key};
 use crate::decompose::{Sum, SumDefinition, call_parts, definition_label, recognize_primed_sum};
 use crate::expr;
 use crate::lower::clauses::Labeled;

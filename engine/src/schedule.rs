@@ -1,0 +1,454 @@
+//! The schedule: the methods of a search in their order, and the share of the work that each may take.
+//!
+//! A share is a percentage of `--search`. A method takes less if the account has less, and what it leaves goes to the later
+//! ones. A method is skipped if it has nothing to work on. `docs/reference/strategies.md` explains the order.
+
+use std::time::Duration;
+
+use anyhow::Result;
+use budget::Budget;
+use instances::CheckEnd;
+use instances::continued_check::ContinuedCheck;
+use problem::ledger::Ledger;
+use problem::method::Method;
+use problem::statement_form::StatementForm;
+use solver::discharge::Round;
+use sorted_prover::search::stored::StoredProof;
+use sorted_prover::search::{self as sorted, Goals, Task};
+use sorted_prover::solving::Solving;
+use untyped_prover::induction::{Effort, Inductions, Pass};
+use untyped_prover::written::WrittenSteps;
+
+use crate::account::Charge;
+use crate::model_check::RestOfCheck;
+use crate::plan::{Plan, WrittenProofs};
+use crate::search::Terms;
+use crate::single_steps::SortedOpinion;
+use crate::turns::Turns;
+
+/// The whole account, and what it has more if the author has given conjuncts.
+pub(crate) const ACCOUNT: u32 = 340;
+pub(crate) const FOR_CONJUNCTS: u32 = 200;
+/// The part of it that the proof for one family leaves to each that may follow.
+pub(crate) const FURTHER_FAMILY: u32 = 50;
+
+/// The written steps of a TLC model, unless they are required.
+const WRITTEN_STEPS: u32 = 120;
+/// The author's conjuncts, the kernel's turns within that, and its last one with what the sorted prover has added.
+const CONJUNCTS: u32 = 330;
+const KERNEL_FIRST_TURN: u32 = 25;
+const KERNEL_FOR_CONJUNCTS: u32 = 180;
+const KERNEL_AGAIN: u32 = 100;
+/// The searches for counterexamples without sorts: at first, for what the kernel's first turn has left open, and at
+/// the end of `try`.
+const SAMPLES: u32 = 10;
+const DIRECTED_SAMPLES: u32 = 60;
+const MORE_SAMPLES: u32 = 30;
+/// The pass of `try` that lists all open goals.
+const OPEN_GOALS: u32 = 80;
+/// The kernel's stated pass, its search, and its last search.
+const KERNEL_STATED: u32 = 30;
+const KERNEL_SEARCH: u32 = 90;
+const KERNEL_LAST: u32 = 40;
+const LARGER_INSTANCES: u32 = 20;
+const WALKS: u32 = 30;
+/// The inference of the first sorted round. Types and liveness get twice as much, and each round doubles all three.
+const FIRST_ROUND: u32 = 20;
+/// The last resorts.
+const FULL_ROUND: u32 = 60;
+const DEEP_SEARCH: u32 = 10;
+const NARROWEST_FAMILY: u32 = 25;
+/// Sorted proofs of what the kernel has proved, which show that no term is undefined.
+pub(crate) const DEFINEDNESS: u32 = 20;
+
+/// Whether the stored proof has proved again all that it claims.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Replay {
+    Fits,
+    Fails,
+}
+
+/// The provers of one search, and the turns that they get.
+pub(crate) struct Schedule<'a, 's> {
+    pub(crate) plan: &'a Plan,
+    pub(crate) terms: Terms<'a>,
+    pub(crate) solving: &'a Solving<'a>,
+    pub(crate) turns: Turns<'a>,
+    pub(crate) sorted: sorted::Search<'a, 's>,
+    pub(crate) inductions: Inductions,
+    /// The rest of the model check, until its turn.
+    pub(crate) model_check: Option<ContinuedCheck<'a>>,
+}
+
+impl Schedule<'_, '_> {
+    /// Runs the schedule, unless the stored proof fails.
+    pub(crate) fn run(&mut self, stored: &StoredProof) -> Result<Replay> {
+        let plan = self.plan;
+        if plan.written_proofs == WrittenProofs::First {
+            self.written_proofs_first()?;
+        }
+        // The kernel has the first turn on the properties of a model, unless there is something to start from.
+        let has_start = !stored.steps.is_empty() || plan.has_recorded_proof || plan.judges_conjuncts();
+        if !has_start {
+            self.give_properties_to_kernel()?;
+        }
+        if self.prove_as_written(stored)? == Replay::Fails {
+            return Ok(Replay::Fails);
+        }
+        if plan.judges_conjuncts() {
+            self.judge_conjuncts()?;
+            self.kernel_without_clauses(self.unproved())?;
+            self.kernel_without_clauses(self.violated())?;
+        }
+
+        if plan.sorted.is_judged {
+            self.end_judging()?;
+        } else {
+            self.retry_as_written(has_start)?;
+            if !self.solving.stops_at_failure {
+                self.search_for_proofs(stored)?;
+            }
+        }
+        Ok(Replay::Fits)
+    }
+
+    /// The search of `prove` and `infer` for what the module does not prove as it is written.
+    fn search_for_proofs(&mut self, stored: &StoredProof) -> Result<()> {
+        let plan = self.plan;
+        // What is open may be false. The first round of the sorted prover comes before the costly searches for a violation,
+        // since it proves most of what that prover can. A quarter of the work is kept for the end.
+        let reserve = self.turns.allowance / 4;
+        self.sorted(Task::LargerInstances(Goals::Safety), LARGER_INSTANCES)?;
+        self.keeping(reserve, |it| it.sorted_round(Goals::Open, FIRST_ROUND, Round::Cheap))?;
+        if plan.searches_deeply && plan.inference_time.is_none() {
+            self.sorted(Task::Walks, WALKS)?;
+        }
+        if self.is_model_violated()? {
+            return Ok(());
+        }
+        let share = plan.share(SAMPLES).min(self.turns.work_left());
+        self.turns.run(self.sorted.method(Task::SamplesWithoutSorts), share, plan.charge)?;
+
+        if let Some(seconds) = plan.inference_time {
+            self.keeping(reserve.max(seconds / 2), Self::later_rounds)?;
+            self.keeping(reserve, Self::infer_thoroughly)?;
+        } else {
+            self.keeping(reserve, Self::later_rounds)?;
+        }
+
+        self.keeping(plan.explanation_work + plan.share(NARROWEST_FAMILY), |it| {
+            it.kernel(it.unproved(), Effort::Thorough, KERNEL_LAST)?;
+            it.take_last_resorts()?;
+            it.take_up_violated_theorems()
+        })?;
+        self.sorted(Task::NarrowestFamily, NARROWEST_FAMILY)?;
+        if plan.inference_time.is_some() {
+            self.turns.free(self.sorted.method(Task::PartialInference))?;
+        }
+        if !stored.has_untyped_proof() {
+            // Otherwise the run that has stored the kernel's proofs has tried this. A baseline without any wants none.
+            let share =
+                if plan.has_recorded_proof { self.turns.work_left() } else { plan.share(DEFINEDNESS) };
+            self.turns.offer(self.sorted.method(Task::Definedness), share)?;
+        }
+
+        self.turns.reserve = Duration::ZERO;
+        let allowed = self.turns.work_left().max(plan.explanation_work);
+        self.turns.run(self.sorted.method(Task::Explanation(plan.explanation_work)), allowed, plan.charge)
+    }
+
+    /// Checks the written proofs before anything else. Their share applies if they are charged, and not required.
+    fn written_proofs_first(&mut self) -> Result<()> {
+        let (plan, opinion) = (self.plan, SortedOpinion(*self.solving));
+        let steps = written_steps(self.terms, &opinion);
+        if plan.written_charge == Charge::Nothing || self.solving.steps.is_required {
+            self.turns.free(steps)?;
+        } else {
+            self.turns.run(
+                steps,
+                plan.share(WRITTEN_STEPS).min(self.turns.work_left()),
+                plan.written_charge,
+            )?;
+        }
+        self.turns
+            .free(self.sorted.method(Task::Written { closes_unselected: plan.charge == Charge::WorkAndTime }))
+    }
+
+    fn give_properties_to_kernel(&mut self) -> Result<()> {
+        self.kernel(self.properties(), Effort::Stated, KERNEL_STATED)?;
+        self.kernel(self.properties(), Effort::Strengthened, KERNEL_SEARCH)
+    }
+
+    /// Derives the module's own theorems, and repeats the stored proof.
+    fn prove_as_written(&mut self, stored: &StoredProof) -> Result<Replay> {
+        self.turns.as_written(self.sorted.method(Task::FirstPass(stored)))?;
+        if self.plan.written_proofs == WrittenProofs::Second {
+            self.turns.as_written(written_steps(self.terms, &SortedOpinion(*self.solving)))?;
+            self.turns.as_written(self.sorted.method(Task::WrittenLemmas))?;
+        }
+        self.turns.as_written(self.sorted.method(Task::Replay(stored)))?;
+        if self.sorted.has_failed_replay() {
+            return Ok(Replay::Fails);
+        }
+        let n_cancellations = self.turns.n_cancellations;
+        self.turns.as_written(self.inductions.replaying(&stored.lemmas().cloned().collect::<Vec<_>>()))?;
+
+        // A plan without a search has nothing better than the stored proof.
+        let ledger = &self.turns.ledger;
+        let has_failed = self.plan.sorted.varies_derivations
+            && ledger.recalled().keys().any(|theorem| ledger.lacks_proof(*theorem))
+            && !self.solving.stop.is_set()
+            && self.turns.n_cancellations == n_cancellations;
+        Ok(if has_failed { Replay::Fails } else { Replay::Fits })
+    }
+
+    /// Gives the theorems that have failed as written the chances that need no search.
+    fn retry_as_written(&mut self, is_kernel_due: bool) -> Result<()> {
+        self.turns.as_written(self.sorted.method(Task::Retries))?;
+        if is_kernel_due {
+            self.give_properties_to_kernel()?;
+        }
+        self.turns.as_written(self.sorted.method(Task::Counterexamples))?;
+        if !self.plan.has_recorded_proof {
+            let undecided = self.sorted.theorems(Goals::Undecided, &self.turns.ledger);
+            self.kernel(undecided, Effort::Stated, KERNEL_STATED)?;
+        }
+        self.turns.as_written(self.sorted.method(Task::BreadthFirst))
+    }
+
+    /// Judges the lemmas, then the conjuncts of each specification together, and then each open theorem alone, all within one
+    /// share. `try` and `prove` both do this, so they agree.
+    fn judge_conjuncts(&mut self) -> Result<()> {
+        let (plan, problem) = (self.plan, self.turns.problem);
+        let all = Budget::new(plan.share(CONJUNCTS).min(self.turns.work_left()));
+        let part = |percent| plan.share(percent).min(all.left());
+        let judge = |it: &mut Self, task, share| it.turns.run(it.sorted.method(task), share, plan.charge);
+        let induct = |it: &mut Self, has_sorts: bool, percent| {
+            let theorems =
+                it.turns.ledger.unproved().filter(|it| problem.facts()[*it].rejection.is_none() == has_sorts);
+            let is_lemma = |theorem: &usize| {
+                has_sorts
+                    && !problem
+                        .statement_forms
+                        .get(&problem.facts()[*theorem].name)
+                        .is_some_and(StatementForm::has_actions)
+            };
+            let theorems =
+                without_counterexamples(&it.turns.ledger, theorems.filter(|theorem| !is_lemma(theorem)));
+            if it.sorted.is_closed() {
+                Ok(())
+            } else {
+                it.kernel_pass(theorems, Pass::OF_CONJUNCTS, part(percent))
+            }
+        };
+
+        self.turns.offer(self.sorted.method(Task::Samples), part(SAMPLES))?;
+        if self.sorted.is_closed() {
+            return Ok(());
+        }
+        induct(self, false, CONJUNCTS)?;
+        judge(self, Task::Lemmas, all.left())?;
+        loop {
+            if problem.model.is_some() {
+                // An easy proof should not wait for the longer search among the samples, nor a counterexample for a hard proof.
+                // The circuit is slow on a large model, and comes last.
+                induct(self, true, KERNEL_FIRST_TURN)?;
+                judge(self, Task::DirectedSamples, part(DIRECTED_SAMPLES))?;
+                induct(self, true, KERNEL_FOR_CONJUNCTS)?;
+                if self.sorted.is_closed() || self.sorted.is_settled_by_kernel(&self.turns.ledger) {
+                    return Ok(());
+                }
+            }
+            judge(self, Task::Circuit, all.left())?;
+            induct(self, true, KERNEL_FOR_CONJUNCTS)?;
+            judge(self, Task::Induction, all.left())?;
+            if !self.sorted.must_judge_again() {
+                break;
+            }
+        }
+        if self.sorted.is_settled_by_kernel(&self.turns.ledger) {
+            Ok(())
+        } else {
+            judge(self, Task::EachAlone, all.left())
+        }
+    }
+
+    /// The end of `try`: more samples, and the list of all open goals, unless a counterexample says what to do first.
+    fn end_judging(&mut self) -> Result<()> {
+        if !self.sorted.is_closed() {
+            self.sorted(Task::Samples, MORE_SAMPLES)?;
+        }
+        let (plan, theorems) = (self.plan, self.unproved());
+        let has_counterexample =
+            self.turns.problem.theorems().any(|theorem| self.turns.ledger.has_counterexample(theorem));
+        if self.terms.goals.is_some()
+            || has_counterexample
+            || theorems.is_empty()
+            || !plan.sorted.may_prove_untyped
+        {
+            return Ok(());
+        }
+        // Their share is their own, since the turns before them use up the account when goals are open.
+        self.turns.run(self.sorted.method(Task::Offer), plan.share(OPEN_GOALS), plan.charge)?;
+        let pass = Pass { lists_open_goals: true, ..Pass::OF_CONJUNCTS };
+        self.turns.run(self.inductions.searching(theorems, pass), plan.share(OPEN_GOALS), plan.charge)
+    }
+
+    /// Lets the model check go on if it is due. Returns whether it has found a violation.
+    fn is_model_violated(&mut self) -> Result<bool> {
+        let problem = self.turns.problem;
+        let mut rest = RestOfCheck { problem, check: &mut self.model_check };
+        if rest.is_due(&self.turns.ledger) {
+            self.turns.run(rest, self.plan.sorted.model_check_work, self.plan.charge)?;
+        }
+        self.model_check = None;
+        let check = problem.model.as_ref().and_then(|model| model.longer_check());
+        Ok(check.is_some_and(|check| matches!(check.end, CheckEnd::Violated(_))))
+    }
+
+    /// Doubles the share of a round twice, unless only the reserve is left or more work would be in vain.
+    fn later_rounds(&mut self) -> Result<()> {
+        let n_findings = |it: &Self| it.sorted.n_proofs() + it.turns.ledger.n_exclusions();
+        for percent in [2 * FIRST_ROUND, 4 * FIRST_ROUND] {
+            let before = n_findings(self);
+            self.turns.is_cut_off = false;
+            self.sorted_round(Goals::Open, percent, Round::Moderate)?;
+            if self.turns.work_left().is_zero() || (!self.turns.is_cut_off && n_findings(self) == before) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn sorted_round(&mut self, goals: Goals, percent: u32, round: Round) -> Result<()> {
+        self.sorted(Task::Types(goals, round), 2 * percent)?;
+        self.sorted(Task::Inference(goals, round), percent)?;
+        self.sorted(Task::Liveness(goals), 2 * percent)
+    }
+
+    /// The rest of `infer`: inference from more samples, in two turns with a search for a deep violation before each.
+    fn infer_thoroughly(&mut self) -> Result<()> {
+        for divisor in [3, 1] {
+            let share = self.turns.work_left() / divisor;
+            if self.plan.searches_deeply {
+                self.turns.offer(self.sorted.method(Task::DeepSearch), share / 8)?;
+            }
+            self.turns.offer(self.sorted.method(Task::ThoroughInference), share)?;
+        }
+        Ok(())
+    }
+
+    /// The methods that seldom succeed, each once.
+    fn take_last_resorts(&mut self) -> Result<()> {
+        // It repeats a model check that was complete, so its cost is known and it is sure to decide.
+        self.turns.free(self.sorted.method(Task::CompleteSearch))?;
+        let share = self.plan.share(FULL_ROUND).max(self.turns.work_left() / 2);
+        self.turns.offer(self.sorted.method(Task::FullRound), share)?;
+        if self.plan.searches_deeply && self.plan.inference_time.is_none() {
+            self.sorted(Task::DeepSearch, DEEP_SEARCH)?;
+        }
+        Ok(())
+    }
+
+    /// Gives one round to the theorems that are violated with other constants, under the assumptions that exclude those. It
+    /// begins again only if another violation has changed them.
+    fn take_up_violated_theorems(&mut self) -> Result<()> {
+        let n_proofs = self.sorted.n_proofs();
+        let mut n_exclusions = 0;
+        while n_exclusions < self.turns.ledger.n_exclusions() {
+            n_exclusions = self.turns.ledger.n_exclusions();
+            self.sorted(Task::LargerInstances(Goals::Violated), LARGER_INSTANCES)?;
+            self.kernel(self.violated(), Effort::Strengthened, KERNEL_STATED)?;
+            self.sorted_round(Goals::Violated, 2 * FIRST_ROUND, Round::Moderate)?;
+        }
+        // Other theorems may have waited for these.
+        if self.sorted.n_proofs() > n_proofs {
+            self.sorted_round(Goals::Open, FIRST_ROUND, Round::Moderate)?;
+        }
+        Ok(())
+    }
+
+    /// Offers the sorted prover a turn.
+    fn sorted(&mut self, task: Task<'_>, percent: u32) -> Result<()> {
+        self.turns.offer(self.sorted.method(task), self.plan.share(percent))
+    }
+
+    /// Has the kernel search for proofs. Its candidates include what the sorted prover has found, and the invariants of a
+    /// narrower family.
+    fn kernel(&mut self, mut theorems: Vec<usize>, effort: Effort, percent: u32) -> Result<()> {
+        let mut conjectures = self.terms.conjectures.to_vec();
+        if effort > Effort::Stated {
+            conjectures.extend(self.sorted.conjectures(effort == Effort::Thorough));
+        }
+        let proposes_clauses = self.plan.untyped.samples_states;
+        if !proposes_clauses {
+            theorems = without_counterexamples(&self.turns.ledger, theorems);
+        }
+        let pass = Pass {
+            effort,
+            conjectures: &conjectures,
+            proposes_clauses,
+            is_complete: false,
+            ..Pass::OF_CONJUNCTS
+        };
+        self.kernel_pass(theorems, pass, self.plan.share(percent))
+    }
+
+    /// The same for the theorems that the induction of all conjuncts has left, such as lemmas.
+    fn kernel_without_clauses(&mut self, theorems: Vec<usize>) -> Result<()> {
+        if self.sorted.is_closed() {
+            return Ok(());
+        }
+        let pass = Pass { conjectures: &self.sorted.conjectures(false), ..Pass::OF_CONJUNCTS };
+        self.kernel_pass(
+            without_counterexamples(&self.turns.ledger, theorems),
+            pass,
+            self.plan.share(KERNEL_AGAIN),
+        )
+    }
+
+    fn kernel_pass(&mut self, theorems: Vec<usize>, pass: Pass<'_>, share: Duration) -> Result<()> {
+        if !self.plan.searches_untyped || theorems.is_empty() {
+            return Ok(());
+        }
+        self.turns.offer(self.sorted.method(Task::Offer), share)?;
+        self.turns.offer(self.inductions.searching(theorems, pass), share)
+    }
+
+    /// Runs turns that leave this much work in the account.
+    fn keeping(&mut self, reserve: Duration, turns: impl FnOnce(&mut Self) -> Result<()>) -> Result<()> {
+        let before = self.turns.reserve;
+        self.turns.reserve = before.max(reserve);
+        let result = turns(self);
+        self.turns.reserve = before;
+        result
+    }
+
+    /// The theorems that have no proof, and no violation.
+    fn unproved(&self) -> Vec<usize> {
+        self.turns.ledger.unproved().filter(|theorem| !self.turns.ledger.is_violated(*theorem)).collect()
+    }
+
+    /// The properties of the configuration among those.
+    fn properties(&self) -> Vec<usize> {
+        self.unproved().into_iter().filter(|theorem| self.turns.problem.is_configured(*theorem)).collect()
+    }
+
+    /// The unproved theorems whose assumptions exclude the constants with which they are violated.
+    fn violated(&self) -> Vec<usize> {
+        self.turns.ledger.unproved().filter(|theorem| self.turns.ledger.is_violated(*theorem)).collect()
+    }
+}
+
+fn written_steps<'m>(terms: Terms<'m>, opinion: &'m SortedOpinion<'_>) -> WrittenSteps<'m> {
+    WrittenSteps {
+        checked: terms.written,
+        selection: terms.selection,
+        steps: opinion.0.steps,
+        second_opinion: opinion,
+    }
+}
+
+fn without_counterexamples(ledger: &Ledger, theorems: impl IntoIterator<Item = usize>) -> Vec<usize> {
+    theorems.into_iter().filter(|theorem| !ledger.has_counterexample(*theorem)).collect()
+}
