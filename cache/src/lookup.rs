@@ -69,12 +69,12 @@ pub fn resolve_jobs(
     }
     let is_wanted = |position: &usize| known[*position].1.is_none() || to_verify.contains(position);
     let wanted: Vec<usize> = (0..jobs.len()).filter(is_wanted).collect();
-    let mut solved: BTreeMap<usize, Option<Discharged>> =
+    let mut answers: BTreeMap<usize, Option<Discharged>> =
         wanted.iter().copied().zip(solve_jobs(jobs, wanted.clone(), solver)).collect();
     let keys: Vec<Key> = known.iter().map(|(key, _)| *key).collect();
     let mut all = Vec::with_capacity(jobs.len());
     for (position, (key, known)) in known.into_iter().enumerate() {
-        let solver_result = solved.remove(&position).flatten();
+        let solver_result = answers.remove(&position).flatten();
         if let (Some(known), Some(again)) = (&known, &solver_result) {
             cache.compare(&jobs[position], key, known, again);
         }

@@ -89,8 +89,21 @@ pub fn run(cli: Cli) -> ExitStatus {
 /// Logs the engine's strategies, searches and decisions, with the seconds since the start.
 fn log_to_stderr() {
     let ours = tracing_subscriber::filter::Targets::new().with_targets(
-        ["cli", "engine", "infer", "confirm", "untyped", "sampling", "steps"]
-            .map(|name| (name, tracing::Level::DEBUG)),
+        [
+            "cli",
+            "engine",
+            "audit",
+            "problem",
+            "instances",
+            "sorted_prover",
+            "untyped_prover",
+            "infer",
+            "confirm",
+            "untyped",
+            "sampling",
+            "steps",
+        ]
+        .map(|name| (name, tracing::Level::DEBUG)),
     );
     let log = tracing_subscriber::fmt::layer().with_writer(io::stderr).with_target(false);
     tracing_subscriber::registry().with(log.with_timer(uptime())).with(ours).init();

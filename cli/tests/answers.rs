@@ -32,14 +32,14 @@ fn refutation(file: &str) -> [String; 2] {
 fn a_false_consequence_of_a_false_theorem_is_refuted_before_the_kernel_searches() {
     let [report, log] = refutation(&module("answers-consequence", DOUBLE_VOTE));
     assert!(report.contains("\nrefuted: `Kept`, `Agreed`\n"), "{report}");
-    assert!(log.contains("step: kernel, stated") && !log.contains("step: kernel, thorough"), "{log}");
+    assert!(log.contains("turn: kernel, stated") && !log.contains("turn: kernel, thorough"), "{log}");
 }
 
 #[test]
 fn a_violated_refinement_is_not_retried_with_another_abstract_step() {
     let [report, log] = refutation("specs/broken/lamport_paxos_promise_mapped_to_vote.pax");
     assert!(report.contains("\nrefuted: `Mapped`\n"), "{report}");
-    assert!(!log.contains("step: breadth-first") && !log.contains("step: kernel"), "{log}");
+    assert!(!log.contains("turn: breadth-first") && !log.contains("turn: kernel"), "{log}");
 }
 
 #[test]

@@ -291,7 +291,7 @@ fn no_arguments_prints_help() {
 fn strategies_are_logged_at_the_second_level_of_verbosity() {
     let file = module("logged", program::WEAK);
     let log = |verbosity: &str| String::from_utf8(paxprove(&[&file, verbosity]).stderr).expect("text");
-    assert!(log("-vv").contains("step: first pass"));
+    assert!(log("-vv").contains("turn: first pass"));
     assert!(!log("-v").contains("task:"));
 }
 

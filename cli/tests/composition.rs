@@ -149,17 +149,17 @@ fn unrelated_changes_lose_no_proof_and_strengthen_no_assumption() {
 }
 
 #[test]
-fn the_tasks_depend_on_neither_the_workers_nor_the_load() {
+fn the_turns_depend_on_neither_the_workers_nor_the_load() {
     let file = PLAIN.write("workers");
     let tasks = |jobs: &str| {
         let output = fresh_command(&[&file, "--no-kernel", "-vv", "-j", jobs]).output().expect("a run");
         assert!(output.status.success());
         let log = String::from_utf8(output.stderr).expect("UTF-8");
-        let task = |line: &str| Some(line.split_once("task: ")?.1.split_once(" time=")?.0.to_owned());
+        let task = |line: &str| Some(line.split_once("turn: ")?.1.split_once(" time=")?.0.to_owned());
         log.lines().filter_map(task).collect::<Vec<_>>()
     };
 
-    // Each line states the work of its task.
+    // Each line states the work of its turn.
     let expected = tasks("1");
     assert!(expected.len() > 3, "{expected:?}");
     std::thread::scope(|scope| {

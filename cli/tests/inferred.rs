@@ -30,7 +30,7 @@ fn a_conservation_law_is_inferred() {
 fn inference_precedes_the_larger_solver_budgets() {
     let (code, _, log) = Model { name: "order", ..CREDITS }.prove(CREDITS.body);
     assert_eq!(code, 0, "{log}");
-    assert!(log.contains("step: inference") && log.matches("step: types").count() == 1, "{log}");
+    assert!(log.contains("turn: inference") && log.matches("turn: types").count() == 1, "{log}");
 }
 
 #[test]
@@ -348,7 +348,7 @@ Inv == \A a, b \in Node : a \in peers[b] <=> b \in peers[a]",
         bug: (r", ![b] = @ \cup {a}", ""),
     };
     model.assert_proved_with(r"peers \in [Node -> SUBSET Node]");
-    assert!(model.prove(model.body).2.matches("step: types").count() <= 1);
+    assert!(model.prove(model.body).2.matches("turn: types").count() <= 1);
 }
 
 #[test]

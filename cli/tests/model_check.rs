@@ -639,10 +639,14 @@ Tiny == n < 2
     let folder = project("unconfigured", &[("Ring.tla", text)]);
     let check = |options: &str| command_in(&folder, &format!("model-check Ring.tla --size P=2 {options}"));
 
-    for options in
-        ["--dot graph", "--dump states", "--depth-first", "--continue", "--checkpoint 9 --state-dir kept"]
-    {
-        assert_output(&mut check(options), 0, "NOTHING VIOLATED in any of 6 states");
+    for (options, n_states) in [
+        ("--dot graph", 6),
+        ("--dump states", 6),
+        ("--depth-first", 3),
+        ("--continue", 3),
+        ("--checkpoint 9 --state-dir kept", 6),
+    ] {
+        assert_output(&mut check(options), 0, &format!("NOTHING VIOLATED in any of {n_states} states"));
         assert_output(&mut check(&format!("{options} --check Tiny")), 1, "VIOLATED: Tiny");
     }
     assert_output(&mut check("--dump states"), 0, "");
@@ -650,4 +654,45 @@ Tiny == n < 2
         std::fs::read_to_string(folder.join("states")).expect("the states").matches("State ").count(),
         6
     );
+}
+
+#[test]
+fn those_options_suit_infinite_values_and_constants_that_are_functions() {
+    use crate::program::{assert_output, command_in, project};
+
+    let text = r"---- MODULE Marks ----
+EXTENDS Integers
+CONSTANTS P, Slot
+ASSUME Slot \in [P -> 0..1]
+VARIABLE marks
+Init == marks = [n \in DOMAIN_OF_MARKS |-> 0]
+Mark(p) == marks' = [marks EXCEPT ![Slot[p]] = 1]
+Spec == Init /\ [][\E p \in P : Mark(p)]_marks
+THEOREM Binary == Spec => [](marks[0] + marks[1] \in 0..2)
+First == marks[0]
+Clean == marks[0] + marks[1] = 0
+====";
+    let with = |name, domain| project(name, &[("Marks.tla", &text.replace("DOMAIN_OF_MARKS", domain))]);
+    let (infinite, finite) = (with("infinite-marks", "Nat"), with("finite-marks", "0..1"));
+    let check =
+        |folder: &Path, options: &str| command_in(folder, &format!("model-check Marks.tla {options}"));
+
+    for options in [
+        "--dump states",
+        "--dot graph --dot-style arguments",
+        "--depth-first",
+        "--continue",
+        "--guided",
+        "--walks 3",
+        "--walks 3 --sample-steps",
+        "--walks 3 --walk-files walk",
+    ] {
+        assert_output(&mut check(&infinite, options), 0, "");
+        assert_output(&mut check(&infinite, &format!("{options} --check Clean")), 1, "VIOLATED: Clean");
+    }
+    let graph = std::fs::read_to_string(infinite.join("graph")).expect("the graph");
+    assert!(graph.contains("Mark(p1)"), "{graph}");
+    assert_output(&mut check(&finite, "--guided --cell First --check Clean"), 1, "VIOLATED: Clean");
+    assert_output(&mut check(&infinite, "--guided --cell Last"), 2, "no state function");
+    assert_output(&mut check(&finite, "--checkpoint 9 --state-dir kept"), 0, "NOTHING VIOLATED");
 }

@@ -182,7 +182,7 @@ fn a_stored_proof_needs_no_new_query_however_the_path_is_typed() {
         .current_dir(elsewhere)
         .output()
         .unwrap();
-    assert!(String::from_utf8_lossy(&output.stderr).contains("step: stored proof"));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("turn: stored proof"));
 }
 
 #[test]

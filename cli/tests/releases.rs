@@ -271,7 +271,16 @@ fn the_commands_in_the_documents_of_the_last_release_are_accepted() {
     let commands = read("68341876", "commands.txt");
     assert!(commands.lines().count() > 100);
     for line in commands.lines() {
-        let parsed = Cli::try_parse_from(shlex::split(line).expect("a command line"));
-        assert!(parsed.as_ref().err().is_none_or(|error| !error.use_stderr()), "{line}: {parsed:?}");
+        let words = shlex::split(line).expect("a command line");
+        // These have parsers of their own, which only the program calls.
+        if ["link", "tlapm", "tlc"].contains(&&*words[1]) {
+            let output = command(&[]).args(&words[1..]).current_dir(empty_folder("own-parser")).output();
+            let output = output.expect("a run");
+            let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8");
+            assert!(!text.contains("Usage:") && !text.contains("is not supported"), "{line}: {text}");
+        } else {
+            let parsed = Cli::try_parse_from(words);
+            assert!(parsed.as_ref().err().is_none_or(|error| !error.use_stderr()), "{line}: {parsed:?}");
+        }
     }
 }

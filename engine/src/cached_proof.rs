@@ -1,5 +1,6 @@
 //! Keeps the last [`StoredProof`] of each module in the cache, so that a run after an edit starts from it.
 
+use sorted_prover::solving::Techniques;
 use std::path::Path;
 
 use cache::Cache;
@@ -26,12 +27,12 @@ struct CachedProof {
 /// The cache with the name of a module's proof in it, if the run may depend on earlier ones.
 fn place<'a>(request: &Request, selection: &Selection, solving: &Solving<'a>) -> Option<(&'a Cache, String)> {
     let is_usual = selection.is_everything()
-        && solving.may_redecompose
-        && solving.may_infer
+        && solving.has(Techniques::DERIVATIONS)
+        && solving.has(Techniques::INFERENCE)
         && solving.learning.is_some();
     let cache = solving.cache.filter(|cache| is_usual && request.stored.is_none() && cache.has_hints())?;
 
-    let identity = format!("proof {}", request.problem().identity(solving.is_strict));
+    let identity = format!("proof {}", request.problem().identity(!solving.has(Techniques::ASSUMPTIONS)));
     Some((cache, blake3::hash(identity.as_bytes()).to_hex().to_string()))
 }
 

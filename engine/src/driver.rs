@@ -1,5 +1,6 @@
 //! Proves a problem: checks its model briefly, and has each of its families searched and audited.
 
+use sorted_prover::solving::Techniques;
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -115,7 +116,7 @@ pub fn prove_for_study(
 ) -> Result<Run> {
     let request = request.into();
     let unproved = request.afresh();
-    let sorted = prove(request, selection, &solving.sorted_only())?;
+    let sorted = prove(request, selection, &solving.without(Techniques::KERNEL))?;
     if sorted.has_open_theorem() && !solving.stop.is_set() {
         prove(unproved, selection, solving)
     } else {
@@ -139,7 +140,7 @@ pub(crate) fn prove_with(
     solving: &Solving<'_>,
     finish: &dyn Fn(&mut Run),
 ) -> Result<Run> {
-    if solving.is_strict {
+    if !solving.has(Techniques::ASSUMPTIONS) {
         return prove_strictly(request, selection, solving, finish);
     }
     families::prove(request, selection, solving, &|_| {}, finish)

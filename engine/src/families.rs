@@ -9,6 +9,7 @@
 //! combined, so no proof uses a fact of another family. A theorem without overrides says nothing about the configured
 //! model, so `prove` tries it only if the model check has explored all states of that model.
 
+use sorted_prover::solving::Techniques;
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -131,7 +132,9 @@ impl Families<'_> {
 
     /// All shards must have the same obligations.
     fn may_widen(&self) -> bool {
-        self.solving.may_redecompose && !self.selection.is_sharded() && !self.solving.stop.is_set()
+        self.solving.has(Techniques::DERIVATIONS)
+            && !self.selection.is_sharded()
+            && !self.solving.stop.is_set()
     }
 
     /// The module without its bounding overrides, if it has any and may be proved so. The configured model does not
@@ -180,8 +183,11 @@ impl Families<'_> {
         let plans = run.decomposition.iter().flat_map(|it| &it.tree.theorems);
         let all = plans.map(|plan| plan.name.clone());
         // An invariant that was written for free names may need more with fixed ones. Without inference, trying costs little.
-        let mut goals =
-            if self.solving.may_infer || !is_usable(&run) { proved(&run) } else { all.clone().collect() };
+        let mut goals = if self.solving.has(Techniques::INFERENCE) || !is_usable(&run) {
+            proved(&run)
+        } else {
+            all.clone().collect()
+        };
 
         // `try` reports a scope only with a success.
         let has_scope =

@@ -1,5 +1,6 @@
 //! The options of a run: the modules and theorems to prove, and the solver settings.
 
+use sorted_prover::solving::Techniques;
 use std::num::NonZero;
 use std::path::PathBuf;
 use std::thread;
@@ -61,6 +62,16 @@ impl Options {
     pub fn limits(&self) -> Limits {
         let timeout = Duration::from_secs(self.timeout.into());
         Limits { timeout, seed: self.seed, memory_mb: self.memory }
+    }
+
+    /// What a search may do.
+    pub(crate) fn techniques(&self) -> Techniques {
+        let mut techniques = Techniques::all();
+        // An explicit `--rlimit` is never exceeded.
+        techniques.set(Techniques::RETRIES, self.rlimit.is_none());
+        techniques.set(Techniques::ASSUMPTIONS, !self.is_strict);
+        techniques.set(Techniques::INFERENCE, self.may_infer);
+        techniques
     }
 
     /// The number of parallel solver processes.

@@ -1,6 +1,7 @@
 //! Chooses the methods of a search and their settings, from the command, the kind of module and the options. No method asks
 //! for those again.
 
+use sorted_prover::solving::Techniques;
 use std::time::Duration;
 
 use cache::Cache;
@@ -66,7 +67,7 @@ impl Plan {
             problem.theorems().map(|theorem| problem.facts()[theorem].name.as_str()).collect();
         let is_whole = selection.names_only(&names);
         let is_exact = !is_whole || solving.rlimit.is_some();
-        let is_searched = !is_exact && solving.may_redecompose;
+        let is_searched = !is_exact && solving.has(Techniques::DERIVATIONS);
         let sorted = strategy(request, terms, is_searched, solving);
 
         let inference_time =
@@ -76,17 +77,16 @@ impl Plan {
             || (!is_exact && (terms.is_all_charged || (problem.model.is_some() && request.stored.is_none())));
         Self {
             untyped: induction::Settings {
-                adds_invariants: solving.may_infer,
+                adds_invariants: solving.has(Techniques::INFERENCE),
                 samples_states: solving.learning.is_some(),
                 announces_proofs: selection.is_everything(),
                 saved_conjuncts: sorted.saved_conjuncts.clone(),
-                cache_entry: format!("untyped {}", problem.identity(solving.is_strict)),
+                cache_entry: format!("untyped {}", problem.identity(!solving.has(Techniques::ASSUMPTIONS))),
             },
             written_proofs: time_of_written_proofs(request, &sorted, is_whole, solving),
-            searches_untyped: sorted.may_prove_untyped && is_searched && !solving.stops_at_failure,
+            searches_untyped: sorted.may_prove_untyped && is_searched,
             searches_deeply: sorted.varies_derivations
-                && !solving.stops_at_failure
-                && solving.may_infer
+                && solving.has(Techniques::INFERENCE)
                 && solving.search.and(solving.learning).is_some(),
             // A selection asks about particular obligations, whatever the model does.
             continues_model_check: sorted.varies_derivations
@@ -120,33 +120,36 @@ fn strategy(request: &Request, terms: Terms<'_>, is_searched: bool, solving: &So
     let is_sharded = terms.selection.is_sharded();
     let mut strategy = Strategy {
         first_pass: FirstPass::All,
-        first_effort: Effort { round: Full, stops_at_failure: solving.stops_at_failure },
+        first_effort: Effort { round: Full, stops_at_failure: false },
         call_times: None,
         retries: allowed_retries(terms.selection, solving),
-        explanation: (!solving.stops_at_failure && terms.goals.is_none())
-            .then_some(Explanation::EachObligation),
+        explanation: terms.goals.is_none().then_some(Explanation::EachObligation),
         extras,
         unit: unit(solving),
         definedness_work: unit(solving) * DEFINEDNESS / 100,
         model_check_work: terms.account.total() / 4,
-        strongest: match (!solving.is_strict && !is_sharded, solving.may_redecompose) {
+        strongest: match (
+            solving.has(Techniques::ASSUMPTIONS) && !is_sharded,
+            solving.has(Techniques::DERIVATIONS),
+        ) {
             (false, _) => Strength::Basic,
             (true, false) => Strength::Relations,
             (true, true) => Strength::Conditions,
         },
-        varies_derivations: solving.may_redecompose && !is_sharded,
-        adds_invariants: solving.may_infer,
-        sampling: (solving.may_infer && solving.learning.is_some()).then(infer::Options::default),
+        varies_derivations: solving.has(Techniques::DERIVATIONS) && !is_sharded,
+        adds_invariants: solving.has(Techniques::INFERENCE),
+        sampling: (solving.has(Techniques::INFERENCE) && solving.learning.is_some())
+            .then(infer::Options::default),
         // `--recheck` and `certify` validate the sorted encoding.
-        may_prove_untyped: solving.may_prove_untyped
+        may_prove_untyped: solving.has(Techniques::KERNEL)
             && !solving.cache.is_some_and(Cache::is_enforced)
             && (extras.trails || !extras.rechecks),
-        searches_liveness: solving.may_redecompose && !solving.stops_at_failure,
+        searches_liveness: solving.has(Techniques::DERIVATIONS),
         is_judged: request.purpose.judging().is_some(),
         judging: request.purpose.judging().cloned().unwrap_or_default(),
         saved_conjuncts: Vec::new(),
     };
-    if is_searched && solving.may_infer && !solving.stops_at_failure && !strategy.is_judged {
+    if is_searched && solving.has(Techniques::INFERENCE) && !strategy.is_judged {
         strategy.saved_conjuncts = saved_conjuncts(&problem.ast);
     }
 
@@ -208,7 +211,7 @@ fn time_of_written_proofs(
 
 fn allowed_retries(selection: &Selection, solving: &Solving<'_>) -> Vec<Tactic> {
     match solving.rlimit {
-        _ if !solving.may_retry || solving.stops_at_failure || selection.is_sharded() => Vec::new(),
+        _ if !solving.has(Techniques::RETRIES) || selection.is_sharded() => Vec::new(),
         // A budget that the user gave is not raised.
         Some(_) => vec![Tactic::BreadthFirst],
         None => vec![Tactic::WithoutLemmas, Tactic::BreadthFirst, Tactic::DoubleBudget],

@@ -105,9 +105,7 @@ impl Schedule<'_, '_> {
             self.end_judging()?;
         } else {
             self.retry_as_written(has_start)?;
-            if !self.solving.stops_at_failure {
-                self.search_for_proofs(stored)?;
-            }
+            self.search_for_proofs(stored)?;
         }
         Ok(Replay::Fits)
     }

@@ -12,7 +12,6 @@ use budget::stop::Stop;
 use cache::Cache;
 use problem::Problem;
 use problem::source::Source;
-use problem::written::StepOptions;
 use project::configuration;
 use project::load::{LoadedModule, load_from};
 use project::texts::{SourceProvider, Text};
@@ -20,7 +19,6 @@ use resources::Resources;
 use resources::event::Tell;
 use resources::solvers::SolverPool;
 use resources::usage::timed;
-use solver::discharge::Round;
 use solver::worker::WorkerCommand;
 use sorted_prover::solving::Solving;
 use verdict::times::StageTimes;
@@ -69,33 +67,22 @@ impl Session {
 
     /// The solver context of this session, for callers that make their own queries.
     pub fn solving<'a>(&'a self, stop: &'a Stop, event_sink: Tell<'a>) -> Solving<'a> {
+        let resources = Resources {
+            n_workers: self.options.n_workers(),
+            limits: self.options.limits(),
+            cache: self.cache.as_ref(),
+            build: STAGES,
+            on_event: event_sink,
+            ..Resources::new(&self.solvers, stop)
+        };
         Solving {
-            resources: Resources {
-                n_workers: self.options.n_workers(),
-                limits: self.options.limits(),
-                cache: self.cache.as_ref(),
-                build: STAGES,
-                on_event: event_sink,
-                ..Resources::new(&self.solvers, stop)
-            },
             rlimit: self.options.rlimit,
             search: self.options.search_time(),
-            is_breadth_first: false,
-            may_redecompose: true,
-            // An explicit `--rlimit` is never exceeded.
-            may_retry: self.options.rlimit.is_none(),
-            is_strict: self.options.is_strict,
-            may_infer: self.options.may_infer,
-            may_prove_untyped: true,
-            steps: StepOptions::default(),
+            techniques: self.options.techniques(),
             learning: self.options.search_time(),
             allows_dead_actions: self.options.allows_dead_actions,
             dump_smt: self.options.dump_smt.as_deref(),
-            calls: None,
-            last_round: Round::Full,
-            stops_at_failure: false,
-            on_counterexample: &|_| {},
-            on_answer: &|_, _| {},
+            ..Solving::new(resources)
         }
     }
 

@@ -1,6 +1,7 @@
 //! Gives a leaf to the sorted prover, as the only theorem of a module with the user's assumptions.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms declare a variable")]
 
+use sorted_prover::solving::Techniques;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -68,8 +69,7 @@ fn refute(problem: &Problem, module: &Module, id: LeafId, solving: &Solving<'_>)
 
     let brief = Solving {
         rlimit: Some(1),
-        may_redecompose: false,
-        may_retry: false,
+        techniques: solving.techniques - Techniques::DERIVATIONS - Techniques::RETRIES,
         search: Some(REFUTATION_WORK),
         resources: Resources { cache: None, ..solving.resources },
         ..*solving
@@ -248,11 +248,11 @@ fn run(
     (own.ast.units, own.library, own.diagnostics) = Default::default();
 
     let quiet = Solving {
-        is_strict: false,
+        techniques: (solving.techniques | Techniques::ASSUMPTIONS) - Techniques::KERNEL,
         allows_dead_actions: true,
         calls: None,
         steps: problem::written::StepOptions::default(),
-        ..solving.sorted_only().unannounced().unwatched()
+        ..solving.unannounced().unwatched()
     };
     driver::prove_within(own, work, &quiet).ok()
 }

@@ -1,5 +1,6 @@
 //! `--strict`: a proof without implicit assumptions.
 
+use sorted_prover::solving::Techniques;
 use std::collections::BTreeSet;
 
 use anyhow::Result;
@@ -53,7 +54,12 @@ pub(crate) fn prove_strictly(
     let is_open = is_open.get() && !audit::run::is_verified(&run);
     let may_help = |typed: &Module| has_conditions || run.problem.model.is_some() || lacks_finiteness(typed);
     if let Some(typed) = original.filter(|typed| is_open && !solving.stop.is_set() && may_help(typed)) {
-        let lenient = Solving { is_strict: false, search: None, learning: None, ..solving.unannounced() };
+        let lenient = Solving {
+            techniques: solving.techniques | Techniques::ASSUMPTIONS,
+            search: None,
+            learning: None,
+            ..solving.unannounced()
+        };
         let request = again.for_problem(with_module(&run.problem, typed));
         let second = prove_without_witnesses(request, selection, &lenient)?;
         run.problem.times = second.problem.times;

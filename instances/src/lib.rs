@@ -308,6 +308,7 @@ impl ConfiguredModel {
     }
 
     /// The same model, whose neighbors are checked only until a flag is set.
+    #[must_use]
     pub fn stopped_by(&self, stop: &Stop) -> Self {
         Self { stop: stop.clone(), ..self.clone() }
     }

@@ -13,7 +13,7 @@ use indexmap::IndexSet;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use project::load::import_core_modules;
-use sampling::{Formula, Formulas, InductionSearch, Mutator, Samples, SupportSearch, WalkLimits};
+use sampling::{Formula, Formulas, InductionSearch, Samples, SupportSearch, WalkLimits};
 use verdict::wording::counted;
 
 use crate::neighbors::{Values, with_values};
@@ -174,11 +174,11 @@ impl ConfiguredModel {
 
         if found.is_empty() && question.wants_steps {
             let types = true_in_samples(&mut formulas, predicates.into_iter().flatten(), &samples);
-            let Some(mut mutator) = Mutator::new(&formulas.stepper, &samples) else { return Vec::new() };
+            let Some(mut mutator) = samples.mutator(&formulas) else { return Vec::new() };
             mutator.seed(question.seed);
             let search = InductionSearch {
                 formulas: &mut formulas,
-                mutator: &mut mutator,
+                mutator: &mutator,
                 hypotheses: [&assumed[..], &types].concat(),
                 goals,
                 budget,

@@ -16,7 +16,9 @@ pub(crate) fn circular_proofs(module: &Module) -> Vec<Diagnostic> {
     }
     let mut cycles = tarjan_scc(&citations);
     cycles.retain(|facts| facts.len() > 1 || citations.contains_edge(facts[0], facts[0]));
-    cycles.iter_mut().for_each(|facts| facts.sort_unstable());
+    for facts in &mut cycles {
+        facts.sort_unstable();
+    }
     cycles.iter().map(|cycle| circular_proof(module, cycle)).collect()
 }
 

@@ -35,6 +35,7 @@ pub struct WrittenProofs {
 
 /// The written proof of a theorem of the module.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the properties of a proof are independent")]
 pub struct TheoremProof {
     /// The name of the theorem.
     pub name: String,

@@ -16,7 +16,6 @@ use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances};
 use eval::replay::earlier_invariants;
 use eval::search::SearchTask;
-use eval::search::symmetry::Symmetry;
 use eval::show::Names;
 use eval::specification;
 use eval::successors::{SpecPlan, Stepper};
@@ -372,7 +371,7 @@ fn sample_instances(module: &Module, random: &mut Random, n: usize) -> Vec<Insta
 /// Samples reachable states.
 fn sample_reachable(task: SearchTask<'_>, max: usize, random: &mut Random) -> IndexSet<State> {
     let mut found: IndexSet<State> = IndexSet::new();
-    let mut generator = Generator::new(task, &Symmetry::none());
+    let mut generator = Generator::new(task);
     let Ok(initial) = generator.successors(None, &|| false) else { return found };
     found.extend(initial.into_iter().take(max.div_ceil(4).max(1)));
     let mut next = 0;

@@ -19,6 +19,7 @@ pub mod twin_budget;
 pub mod twin_models;
 pub mod untyped;
 
+use sorted_prover::solving::Techniques;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -172,12 +173,14 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
         stop.set(Reason::Asked);
     }
     let local = local_solving(&stop);
+    let mut techniques = local.techniques;
+    techniques.set(Techniques::RETRIES, setup.may_retry);
+    techniques.set(Techniques::DERIVATIONS, setup.may_redecompose);
+    techniques.set(Techniques::KERNEL, setup.may_prove_untyped);
     let solving = Solving {
         rlimit: setup.rlimit,
         search: setup.search,
-        may_retry: setup.may_retry,
-        may_redecompose: setup.may_redecompose,
-        may_prove_untyped: setup.may_prove_untyped,
+        techniques,
         learning: setup.learning,
         calls: setup.calls,
         resources: Resources {

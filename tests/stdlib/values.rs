@@ -309,7 +309,7 @@ const TABLES: &[Table] = &[
             ("RemoveFirstMatch([i \\in 1..3 |-> i], LAMBDA x : x > 3)", "[i \\in 1..3 |-> i]"),
             ("Cons(0, [i \\in 1..2 |-> i])", "[i \\in 1..3 |-> i - 1]"),
             ("Snoc(3, [i \\in 1..2 |-> i])", "[i \\in 1..3 |-> i]"),
-            ("Problem([i \\in 1..3 |-> i])", "[i \\in 1..2 |-> i]"),
+            ("Front([i \\in 1..3 |-> i])", "[i \\in 1..2 |-> i]"),
             ("Last([i \\in 1..3 |-> i + 5])", "8"),
             ("SeqMod(6, 3)", "3"),
             ("IsPrefix([i \\in 1..2 |-> i], [i \\in 1..3 |-> i])", "TRUE"),

@@ -1,6 +1,7 @@
 //! Tests the facts that proofs use on the configured model: the module's assumptions and axioms on its constants,
 //! and derived invariants on sampled reachable states.
 
+use sampling::{Formulas, PlainSpace, State, Swarm};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -8,7 +9,7 @@ use std::time::Duration;
 
 use budget::Budget;
 use budget::stop::Stop;
-use checker::{Handle, Model, Named, Order, Stepper, Task};
+use checker::{Model, Named, Stepper, Task};
 use instances::facts::{FactTests, FalseFact, PROVER_FAULT, conjuncts, test_constant_facts};
 use instances::{ConfiguredModel, ModelCheck, ParsedSpec, theorems};
 use lang::config::Config;
@@ -29,8 +30,8 @@ use crate::statuses::{TheoremVerdict, Verdicts};
 
 /// The lengths of the random walks, which are taken in turn. The long ones go beyond those of the model check.
 const WALK_LENGTHS: [usize; 6] = [8, 16, 32, 64, 256, 1_024];
-/// The number of steps in all walks of one specification.
-const MAX_STEPS: usize = 2_000;
+/// The number of states after which no further walk begins.
+const MAX_STATES: usize = 1_500;
 /// The processor time for one specification, as a safeguard against costly steps.
 const TIME_LIMIT: Duration = Duration::from_secs(1);
 
@@ -154,52 +155,59 @@ impl Sampler {
     }
 
     /// Evaluates each conjunct in the states of the walks, until it is false or has no value.
-    fn test(mut self, invariants: &[&DerivedInvariant], stop: &Stop, tests: &mut FactTests) {
+    fn test(self, invariants: &[&DerivedInvariant], stop: &Stop, tests: &mut FactTests) {
         let budget = Budget::new(TIME_LIMIT);
+        let is_over = || stop.is_set() || budget.is_exhausted();
         let mut open: BTreeSet<usize> = (0..self.owners.len()).collect();
-        let mut seen = BTreeSet::new();
-        let mut lengths = WALK_LENGTHS.into_iter().cycle();
-        let (mut state, mut depth, mut length) = (None::<Vec<Handle>>, 0, 0);
+        let formulas = &mut Formulas::new(self.stepper);
+        let mut swarm = Swarm::new(PlainSpace { formulas, constraints: &[] }, 0);
+        swarm.max_offers = 1;
 
-        for seed in (0..).take(MAX_STEPS).take_while(|_| !stop.is_set() && !budget.is_exhausted()) {
-            if state.is_none() || depth >= length {
-                (state, length) = (None, lengths.next().unwrap_or_default());
+        let mut n_tested = 0;
+        for length in WALK_LENGTHS.into_iter().cycle() {
+            swarm.walk_length = length;
+            // Half of the work that is left stays for testing what the walk has found.
+            let walking = Budget::new(budget.left() / 2);
+            swarm.grow(MAX_STATES.min(n_tested + 1), &|| stop.is_set() || walking.is_exhausted());
+            if n_tested == swarm.states().len() || is_over() {
+                break;
             }
-            depth = if state.is_some() { depth + 1 } else { 0 };
-            let successors = self.stepper.successors(state.as_deref(), Order::Random { seed, limit: 1 });
-            state = successors.into_iter().flatten().next().map(|successor| successor.state);
 
-            let Some(state) = state.as_ref().filter(|it| seen.insert(self.stepper.fingerprint(it, false)))
-            else {
-                continue;
-            };
-            for position in open.clone() {
-                let invariant = invariants[self.owners[position]];
-                match self.stepper.holds(position, state) {
-                    Some(true) => continue,
-                    Some(false) if tests.false_facts.iter().any(|known| known.name == invariant.name) => {}
-                    Some(false) => tests.false_facts.push(self.false_invariant(invariant, state, depth)),
-                    None => drop(tests.untested.insert(invariant.name.clone())),
+            while n_tested < swarm.states().len() && !is_over() {
+                for position in open.clone() {
+                    let invariant = invariants[self.owners[position]];
+                    match swarm.examine(n_tested, |space, state| space.formulas.holds(position, state)) {
+                        Some(true) => continue,
+                        Some(false) if tests.false_facts.iter().any(|known| known.name == invariant.name) => {
+                        }
+                        Some(false) => {
+                            let (stepper, path) = (&swarm.space.formulas.stepper, swarm.path_to(n_tested));
+                            tests.false_facts.push(false_invariant(stepper, invariant, &path));
+                        }
+                        None => drop(tests.untested.insert(invariant.name.clone())),
+                    }
+                    open.remove(&position);
                 }
-                open.remove(&position);
+                n_tested += 1;
             }
         }
 
-        let is_evaluated = |owner: usize| !seen.is_empty() && !stop.is_set() && self.owners.contains(&owner);
+        let is_evaluated = |owner: usize| n_tested > 0 && !stop.is_set() && self.owners.contains(&owner);
         let unevaluated = invariants.iter().enumerate().filter(|(owner, _)| !is_evaluated(*owner));
         tests.untested.extend(unevaluated.map(|(_, invariant)| invariant.name.clone()));
     }
+}
 
-    fn false_invariant(&self, invariant: &DerivedInvariant, state: &[Handle], depth: usize) -> FalseFact {
-        let mut note = format!("after {}, the state is", counted(depth, "step"));
-        for (name, value) in self.stepper.model().variables().zip(state) {
-            let _ = write!(note, "\n  /\\ {name} = {}", self.stepper.export(*value));
-        }
-
-        let name = invariant.name.clone();
-        let message = format!("`{name}` was derived as an invariant, but a reachable state violates it");
-        let error = Diagnostic::error(Code("false-fact"), message, invariant.formula.span, "false");
-        let diagnostic = error.note(note).help(PROVER_FAULT);
-        FalseFact { name, specification: Some(invariant.specification.clone()), diagnostic }
+/// The error for an invariant that is false at the end of a path.
+fn false_invariant(stepper: &Stepper, invariant: &DerivedInvariant, path: &[State]) -> FalseFact {
+    let mut note = format!("after {}, the state is", counted(path.len() - 1, "step"));
+    for (name, value) in stepper.model().variables().zip(path.last().into_iter().flatten()) {
+        let _ = write!(note, "\n  /\\ {name} = {}", stepper.export(*value));
     }
+
+    let name = invariant.name.clone();
+    let message = format!("`{name}` was derived as an invariant, but a reachable state violates it");
+    let error = Diagnostic::error(Code("false-fact"), message, invariant.formula.span, "false");
+    let diagnostic = error.note(note).help(PROVER_FAULT);
+    FalseFact { name, specification: Some(invariant.specification.clone()), diagnostic }
 }

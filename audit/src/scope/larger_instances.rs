@@ -1,6 +1,8 @@
 //! Searches for [witnesses](crate::scope::witnesses) among the finite instances of a typed module, where no configured model
 //! can be enlarged.
 
+use eval::compiled::Generator;
+use sampling::Swarm;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -8,7 +10,7 @@ use std::time::Duration;
 use budget::Budget;
 use budget::stop::Stop;
 use eval::instance::{Constant, Instance, Sizes, instances_until};
-use eval::search::{Confirmation, Predicate, SearchTask, Swarm, confirm_trace, conjuncts};
+use eval::search::{Confirmation, Predicate, SearchTask, confirm_trace, conjuncts};
 use eval::show::Names;
 use eval::specification::{SafetySpec, invariance_claim};
 use eval::successors::SpecPlan;
@@ -206,7 +208,7 @@ impl InstanceSearch<'_> {
 
     fn has_state(&self, instance: &Instance, is_over: &dyn Fn() -> bool) -> bool {
         self.steps.is_none_or(|steps| {
-            Swarm::new(SearchTask::unchecked(steps, instance), 0).has_initial_state(is_over)
+            Swarm::new(Generator::new(SearchTask::unchecked(steps, instance)), 0).has_initial_state(is_over)
         })
     }
 
@@ -227,17 +229,17 @@ impl InstanceSearch<'_> {
         }
 
         let task = SearchTask { steps: self.steps?, instance, predicates: &predicates };
-        let mut swarm = Swarm::new(task, 0);
+        let mut swarm = Swarm::new(Generator::new(task), 0);
         let walks = Budget::new(WORK_ON_WALKS);
         swarm.grow(N_STATES, &|| walks.is_exhausted() || self.stop.is_set());
 
         let tests = Budget::new(WORK_ON_WALKS);
         let is_over = || tests.is_exhausted() || self.stop.is_set();
         let mut deepest_first = (0..swarm.states().len()).rev().take_while(|_| !is_over());
-        let (state, position) =
-            deepest_first.find_map(|at| Some((at, swarm.false_predicate(at, &is_over)?)))?;
+        let (state, position) = deepest_first
+            .find_map(|at| Some((at, swarm.examine(at, |space, it| space.false_predicate(it, &is_over))?)))?;
 
-        let trace = swarm.trace(state)?;
+        let trace = swarm.space.trace(swarm.path_to(state))?;
         let confirmation = confirm_trace(task, specification, &trace, &predicates[position]);
         let last = Names::new(self.module, instance).state(trace.states.last()?).join("\n  ");
         let evidence = format!("this state is reachable:\n  {last}");

@@ -169,19 +169,21 @@ impl<'a> Worker<'a> {
         self.instances()?;
         self.seed_draws(random);
         let alternatives = self.alternatives();
-        let mut enabled = None;
+        let (mut enabled, mut last) = (None, None);
         self.generate_with(false, |Self { m, instances: all, .. }| {
             let choices = &all.as_ref().expect("they have been listed").choices;
             while enabled.is_none()
                 && let Some(instance) = instances.next()
             {
+                last = Some(instance);
                 m.tick()?;
                 alternatives.run(m, &choices[instance])?;
                 enabled = (!m.produced.is_empty() || m.effects.wants_exit).then_some(instance);
             }
             Ok(false)
         })?;
-        Ok(enabled)
+        // If an instance has failed, the fallback has produced the successors by all.
+        Ok(enabled.or(last.filter(|_| !self.fallback_labels.is_empty())))
     }
 
     /// Generates the initial states, or the successors among which [`Self::choose_by_action`] chooses.

@@ -373,7 +373,14 @@ impl<'a> Worker<'a> {
 
     /// Tells the observer of a state that the current one leads to, or of an initial state.
     #[cold]
-    fn observe(&mut self, row: &[Id], witnesses: &[Witness], to: u64, is_new: bool) -> Result<(), Finding> {
+    fn observe(
+        &mut self,
+        row: &[Id],
+        position: usize,
+        witnesses: &[Witness],
+        to: u64,
+        is_new: bool,
+    ) -> Result<(), Finding> {
         let (model, n) = (self.model, self.m.n_variables);
         let action = model.actions.get_index(row[n].0 as usize).map_or("", |((name, _), _)| name);
         let from = if self.current.is_empty() {
@@ -383,7 +390,8 @@ impl<'a> Worker<'a> {
         };
 
         let state = is_new.then(|| self.export(&row[..n]));
-        let label = from.map(|_| self.label(row[n].0, witnesses));
+        let of_fallback = self.fallback_labels.get(position).cloned();
+        let label = from.map(|_| of_fallback.unwrap_or_else(|| self.label(row[n].0, witnesses)));
         self.options.observer.inspect(|observer| observer(Arrival { from, label, to, state }));
         Ok(())
     }
@@ -477,6 +485,7 @@ impl<'a> Worker<'a> {
                     if let Some((_, witnesses)) = &witnesses {
                         self.observe(
                             row,
+                            position,
                             witnesses.get(position).map_or(&[], Vec::as_slice),
                             fingerprint,
                             is_new,

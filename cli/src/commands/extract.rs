@@ -1,5 +1,6 @@
 //! `paxprove extract`: proves a module and the locality of its actions, and writes it as a Rust crate.
 
+use sorted_prover::solving::Techniques;
 use std::fmt::Write as _;
 
 use anyhow::{Result, bail};
@@ -61,7 +62,7 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         let run = driver::prove(
             decomposed,
             &Selection::new(&only)?,
-            &session.solving(&stop, &on_event).sorted_only(),
+            &session.solving(&stop, &on_event).without(Techniques::KERNEL),
         )?;
         if let Some(cache) = session.cache() {
             cache.finish_run();

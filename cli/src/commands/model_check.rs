@@ -159,7 +159,9 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
         Ok(mut checked) => {
             checked.printed = printed.into_inner().unwrap_or_else(PoisonError::into_inner);
             if checked.report.trace().is_none() && checked.report.n_passed > 0 {
-                checked.report.outcome = Outcome::Violation(checked.report.passed.remove(0));
+                let passed = &mut checked.report.passed;
+                let first = passed.iter().position(|it| it.confirmation == Confirmation::Confirmed);
+                checked.report.outcome = Outcome::Violation(passed.remove(first.unwrap_or(0)));
             }
             checked.export(args)?;
             checked.output(args, style, started.elapsed(), supervisor.stop.reason())
@@ -418,6 +420,12 @@ impl ModelCheckResult {
         }
     }
 
+    /// Whether the search has gone on after a violation that counts.
+    fn has_passed_violation(&self) -> bool {
+        let is_confirmed = self.report.passed.iter().any(|it| it.confirmation == Confirmation::Confirmed);
+        self.report.n_passed > 0 && (is_confirmed || !self.needs_confirmation)
+    }
+
     /// The warnings that something was left out.
     fn omissions(&self) -> impl Iterator<Item = &Diagnostic> {
         self.report.asymmetry.iter().chain(&self.warnings).filter(|it| omissions::is_omission(it))
@@ -447,7 +455,7 @@ impl ModelCheckResult {
                 Confirmation::Partial(_) | Confirmation::Denied(_) => ExitStatus::Undecided,
             },
             Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Internal => ExitStatus::Internal,
-            Outcome::EvaluationError(..) if self.report.n_passed > 0 => ExitStatus::Refuted,
+            Outcome::EvaluationError(..) if self.has_passed_violation() => ExitStatus::Refuted,
             Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Unassigned => ExitStatus::Usage,
             Outcome::Stopped(_) if self.unrolled.is_some() && self.checked_names().is_empty() => {
                 ExitStatus::NothingSelected

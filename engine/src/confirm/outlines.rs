@@ -12,6 +12,7 @@ use problem::written::WrittenProofs;
 use project::load::LoadedModule;
 use sorted_prover::outline::{ProvedTheorem, SortedProofs, outline};
 use sorted_prover::solving::Solving;
+use sorted_prover::solving::Techniques;
 use verdict::theorem::TheoremStatus;
 
 use super::known::confirmed_by_construction;
@@ -38,7 +39,7 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
         if all.iter().all(|known| known.module != module.name.text) {
             let loaded =
                 LoadedModule::from_parsed(problem.sources.clone(), module.clone(), problem.library.clone());
-            let quiet = Solving { search: None, ..solving.sorted_only().unannounced() };
+            let quiet = Solving { search: None, ..solving.without(Techniques::KERNEL).unannounced() };
             let imported = driver::prove_without_witnesses(
                 problem::pose(&problem.file, loaded),
                 Selection::everything(),

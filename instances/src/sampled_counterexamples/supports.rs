@@ -68,7 +68,7 @@ impl SampledSupports<'_> {
         for position in &mut positions {
             position.take_if(|it| !usable.contains(it));
         }
-        Some(SampledInstance { mutator: Mutator::new(&formulas.stepper, &samples)?, formulas, positions })
+        Some(SampledInstance { mutator: samples.mutator(&formulas)?, formulas, positions })
     }
 }
 

@@ -11,6 +11,7 @@
 
 mod assumed_sorts;
 
+use crate::solving::Techniques;
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
@@ -178,8 +179,7 @@ fn prove_imported_module(
     let solving = Solving {
         search: None,
         steps: StepOptions::default(),
-        stops_at_failure: false,
-        ..solving.sorted_only().unannounced()
+        ..solving.without(Techniques::KERNEL).unannounced()
     };
     let Some(ImportRun { typed, mut implicit, proved, costs, internal }) = prove(imported, &solving)? else {
         return Ok(ImportedModule::default());

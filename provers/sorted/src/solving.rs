@@ -1,5 +1,6 @@
 //! The settings of a run, and how verification conditions are passed to the solver with them.
 
+use bitflags::bitflags;
 use std::borrow::Borrow;
 use std::ops::Deref;
 use std::path::Path;
@@ -17,9 +18,25 @@ use crate::answers::Judged;
 use crate::attempt::Triage;
 use crate::evidence::EarlyCounterexample;
 
+bitflags! {
+    /// What a search may do. An option or a caller takes some away before it begins.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub struct Techniques: u8 {
+        /// Derive a theorem otherwise than from those before it: from auxiliary invariants, written proofs or liveness rules.
+        const DERIVATIONS = 1;
+        /// Retry an obligation that hits the resource limit with other solver settings.
+        const RETRIES = 1 << 1;
+        /// Add implicit assumptions.
+        const ASSUMPTIONS = 1 << 2;
+        /// Strengthen an invariant that is not inductive by inference.
+        const INFERENCE = 1 << 3;
+        /// Have the kernel prove a theorem, which does not show that its terms are well defined.
+        const KERNEL = 1 << 4;
+    }
+}
+
 /// The solver settings and shared resources of one run.
 #[derive(Clone, Copy)]
-#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Solving<'a> {
     /// The solvers, the cache and the observers. Their fields are also those of the settings.
     pub resources: Resources<'a>,
@@ -29,17 +46,8 @@ pub struct Solving<'a> {
     pub is_breadth_first: bool,
     /// The time limit of each counterexample search; `None` disables the search.
     pub search: Option<Duration>,
-    /// Whether a theorem may get other derivations than the one from the theorems before it: from auxiliary
-    /// invariants, written proofs or liveness rules.
-    pub may_redecompose: bool,
-    /// Whether obligations that hit the resource limit are retried with other solver settings.
-    pub may_retry: bool,
-    /// Whether no implicit assumption is added.
-    pub is_strict: bool,
-    /// Whether invariants that are not inductive are strengthened by inference.
-    pub may_infer: bool,
-    /// Whether the kernel may prove a theorem, which does not show that its terms are well defined.
-    pub may_prove_untyped: bool,
+    /// What the search may do.
+    pub techniques: Techniques,
     /// How written proofs are checked.
     pub steps: StepOptions,
     /// The scale of the work that the search for invariants may do; `None` if none are learned from samples.
@@ -52,8 +60,6 @@ pub struct Solving<'a> {
     pub calls: Option<&'a CallCache>,
     /// The last solver round. A query that it leaves open is postponed.
     pub last_round: Round,
-    /// Whether a theorem is given up at its first unproved obligations, by a caller that has other candidates.
-    pub stops_at_failure: bool,
     /// Receives each counterexample as soon as it is confirmed.
     pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
     /// Receives each judged formula as soon as it has a counterexample.
@@ -76,27 +82,27 @@ impl<'a> Solving<'a> {
             rlimit: None,
             is_breadth_first: false,
             search: None,
-            may_redecompose: true,
-            may_retry: true,
-            is_strict: false,
-            may_infer: true,
-            may_prove_untyped: true,
+            techniques: Techniques::all(),
             steps: StepOptions::default(),
             learning: None,
             allows_dead_actions: false,
             dump_smt: None,
             calls: None,
             last_round: Round::Full,
-            stops_at_failure: false,
             on_counterexample: &|_| {},
             on_answer: &|_, _| {},
         }
     }
 
-    /// The same settings for a caller that needs the obligations of the sorted encoding, or what they show.
+    /// Whether the search has these techniques.
+    pub fn has(&self, techniques: Techniques) -> bool {
+        self.techniques.contains(techniques)
+    }
+
+    /// The same settings without some techniques.
     #[must_use]
-    pub fn sorted_only(self) -> Self {
-        Self { may_prove_untyped: false, ..self }
+    pub fn without(self, techniques: Techniques) -> Self {
+        Self { techniques: self.techniques - techniques, ..self }
     }
 
     /// The same settings with another flag that cancels.

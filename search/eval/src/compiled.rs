@@ -37,15 +37,19 @@ pub struct CompiledSearch {
     pub error: Option<SuccessorError>,
 }
 
-/// Compiles a task on its instance.
-pub fn compile(task: SearchTask<'_>, symmetry: &Symmetry, converter: &Converter<'_>) -> Model {
-    compile_with_steps(task, &[], symmetry, converter)
+/// The formulas that a model may have besides those of its task.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Extras<'a> {
+    /// Formulas about steps, which become its action properties.
+    pub step_formulas: &'a [Expr],
+    /// The state function by which a guided search groups the states.
+    pub cell: Option<&'a Expr>,
 }
 
-/// Compiles a task with formulas about steps, which become the action properties of the model.
-fn compile_with_steps(
+/// Compiles a task on its instance.
+pub fn compile(
     task: SearchTask<'_>,
-    step_formulas: &[Expr],
+    extras: Extras<'_>,
     symmetry: &Symmetry,
     converter: &Converter<'_>,
 ) -> Model {
@@ -59,27 +63,29 @@ fn compile_with_steps(
         guards_strings: true,
         ..Settings::default()
     };
-    let (module, task) = erase::erase(task, step_formulas, symmetry, converter);
+    let (module, task) = erase::erase(task, extras, symmetry, converter);
     Model::new(module, task, &settings)
 }
 
-/// Searches the states of a task: a specification, an instance and the predicates to check. The checker
-/// cannot permute infinite values, so if a state has one, the search starts again without symmetry.
-pub fn search(
+/// Searches the states of a task: a specification, an instance and the predicates to check. `check` runs the checker, and
+/// may observe it. The checker cannot permute infinite values, so if a state has one, the search starts again without symmetry.
+pub fn search<E>(
     task: SearchTask<'_>,
+    extras: Extras<'_>,
     symmetry: &Symmetry,
     converter: &Converter<'_>,
     options: Options<'_>,
-) -> CompiledSearch {
-    let model = compile(task, symmetry, converter);
+    check: &dyn Fn(&Model, Options<'_>) -> Result<Report, E>,
+) -> Result<CompiledSearch, E> {
+    let model = compile(task, extras, symmetry, converter);
     let is_symmetric = symmetry.permutations().len() > 1;
     let stop =
         || if is_symmetric && converter.has_infinite_values() { Some(Limit::Exit) } else { (options.stop)() };
     let fallback = EvaluatorFallback { task, converter, stop: &stop, log: Mutex::default() };
-    let mut report = checker::check(&model, &Options { fallback: Some(&fallback), stop: &stop, ..options });
+    let mut report = check(&model, Options { fallback: Some(&fallback), stop: &stop, ..options })?;
     budget::Work::State.charge(report.n_states as u64);
     if is_symmetric && converter.has_infinite_values() {
-        return search(task, &Symmetry::none(), converter, options);
+        return search(task, extras, &Symmetry::none(), converter, options, check);
     }
     let FallbackLog { undecided, mut bounded, errors, .. } = std::mem::take(&mut *fallback.log());
     bounded.extend(&report.bounded);
@@ -88,7 +94,7 @@ pub fn search(
         if let checker::Outcome::EvaluationError(error, _) = &report.outcome { Some(error) } else { None };
     let failure =
         errors.into_iter().find(|failure| Some(&evaluation_error(failure, converter.names())) == error);
-    CompiledSearch { model, report, undecided, error: failure }
+    Ok(CompiledSearch { model, report, undecided, error: failure })
 }
 
 /// The evaluator as the checker's fallback.

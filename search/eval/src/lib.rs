@@ -16,7 +16,6 @@
 #![warn(clippy::disallowed_methods)]
 
 pub mod compiled;
-pub mod dice;
 pub mod env;
 pub mod evaluate;
 pub mod explain;
@@ -27,6 +26,7 @@ pub mod replay;
 pub mod samples;
 pub mod search;
 pub mod show;
+pub mod space;
 pub mod specification;
 pub mod substitute;
 pub mod successors;

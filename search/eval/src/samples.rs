@@ -5,6 +5,8 @@
 //!
 //! Invariant: no assumption is false in a sampled instance, and every sampled state is reachable.
 
+use crate::compiled::Generator;
+use sampling::Swarm;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -17,7 +19,7 @@ use lang::typed::walk::reachable_constants;
 use lang::typed::{ConstantId, ExprKind, FactKind, Module};
 
 use crate::instance::{Arbitrary, Constant, EnumeratedInstance, Instance, Sizes, instances_until};
-use crate::search::{SearchTask, Swarm};
+use crate::search::SearchTask;
 use crate::successors::{SpecPlan, SuccessorError};
 use crate::value::{State, Value};
 
@@ -66,7 +68,7 @@ impl Sample {
         found: EnumeratedInstance,
         is_over: &dyn Fn() -> bool,
     ) -> Result<Option<Self>, SuccessorError> {
-        let mut swarm = Swarm::new(SearchTask::unchecked(steps, &found.instance), 0);
+        let mut swarm = Swarm::new(Generator::new(SearchTask::unchecked(steps, &found.instance)), 0);
         swarm.max_fruitless = MAX_FRUITLESS_WALKS;
         swarm.grow(N_STATES, is_over);
 

@@ -11,9 +11,7 @@
 
 mod breadth;
 mod confirm;
-mod novelty;
 mod predicates;
-mod swarm;
 pub mod symmetry;
 mod visited;
 
@@ -31,7 +29,6 @@ pub use breadth::search;
 pub use checker::Limit;
 pub use confirm::{Confirmation, check_trace, confirm_trace, confirm_trace_until};
 pub use predicates::{conjuncts, default_predicates, is_checked};
-pub use swarm::Swarm;
 pub use visited::Visited;
 
 /// A state predicate that is expected to be an invariant.

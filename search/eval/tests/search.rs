@@ -1,5 +1,6 @@
 //! Tests of successors, searches and traces on small modules with known state counts.
 
+use sampling::Swarm;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -10,7 +11,7 @@ use eval::instance::{Instance, Sizes, instances};
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchResult, SearchTask, Swarm, Trace, Visited,
+    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchResult, SearchTask, Trace, Visited,
     confirm_trace, default_predicates, search,
 };
 use eval::show::Names;
@@ -110,7 +111,7 @@ impl SearchFixture {
             }
         })?;
         // Compiled code has the same successors, or leaves the state to the interpreter.
-        let mut generator = Generator::new(SearchTask::unchecked(&steps, &self.instance), &Symmetry::none());
+        let mut generator = Generator::new(SearchTask::unchecked(&steps, &self.instance));
         let compiled = generator.successors(Some(&initial[0]), &|| false)?;
         assert_eq!(BTreeSet::from_iter(&compiled), found.iter().map(|step| &step.state).collect());
         Ok(found
@@ -615,11 +616,11 @@ fn a_swarm_gets_past_an_action_that_undoes_all() {
         "VARIABLE x\nInit == x = 0\nUp == x < 20 /\\ x' = x + 1\nReset == x' = 0\nNext == Up \\/ Reset",
     );
     let steps = SpecPlan::new(&fixture.module, &fixture.spec);
-    let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &fixture.instance), 0);
+    let mut swarm = Swarm::new(Generator::new(SearchTask::unchecked(&steps, &fixture.instance)), 0);
     swarm.grow(1_000, &|| false);
     assert!(swarm.is_saturated());
     assert_eq!(swarm.states().len(), 21);
-    assert_eq!(swarm.trace(20).expect("a behaviour").labels.len(), 20);
+    assert_eq!(swarm.space.trace(swarm.path_to(20)).expect("a behaviour").labels.len(), 20);
 }
 
 /// Each round takes the three keys in one order, and any other key undoes all rounds.
@@ -636,7 +637,7 @@ fn scripted_walks_repeat_a_whole_operation() {
     // The number of seeds with which three rounds are completed before the walks give up.
     let [free, scripted] = [Swarm::with_novelty, Swarm::with_scripts].map(|new| {
         let is_deep = |seed: &u64| {
-            let mut swarm = new(task, *seed);
+            let mut swarm = new(Generator::new(task), *seed);
             swarm.max_fruitless = 40;
             swarm.grow(13, &|| false);
             swarm.states().len() >= 13
@@ -653,14 +654,14 @@ fn a_swarm_is_completed_with_the_states_that_its_walks_miss() {
          Next == y = 0 /\\ x < 12 /\\ x' = x + 1 /\\ y' \\in 0..9",
     );
     let steps = SpecPlan::new(&fixture.module, &fixture.spec);
-    let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &fixture.instance), 0);
+    let mut swarm = Swarm::new(Generator::new(SearchTask::unchecked(&steps, &fixture.instance)), 0);
 
     swarm.grow(1_000, &|| false);
     assert!(swarm.states().len() < 121);
 
     swarm.complete(1_000, &|| false);
     assert_eq!(swarm.states().len(), 121);
-    assert_eq!(swarm.trace(120).expect("a behavior").labels.len(), 12);
+    assert_eq!(swarm.space.trace(swarm.path_to(120)).expect("a behavior").labels.len(), 12);
 }
 
 /// A module whose `x` starts at 0.
@@ -678,8 +679,7 @@ fn only_infinite_values_and_late_assignments_need_the_interpreter() {
     ] {
         let fixture = counter(definitions);
         let steps = SpecPlan::new(&fixture.module, &fixture.spec);
-        let mut generator =
-            Generator::new(SearchTask::unchecked(&steps, &fixture.instance), &Symmetry::none());
+        let mut generator = Generator::new(SearchTask::unchecked(&steps, &fixture.instance));
         let initial = generator.successors(None, &|| false).unwrap();
         assert!(!generator.successors(initial.first(), &|| false).unwrap().is_empty(), "{definitions}");
         assert_eq!(generator.n_interpreted() == 0, is_compiled, "{definitions}");
@@ -692,7 +692,7 @@ fn a_swarm_needs_only_some_successors_and_draws_from_infinite_sets() {
     for next in [r"\E a, b, c, d \in 1..1000 : x' = a + b + c + d", r"\E s \in Seq(Nat) : x' = x + Len(s)"] {
         let fixture = counter(&format!("Next == {next}"));
         let steps = SpecPlan::new(&fixture.module, &fixture.spec);
-        let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &fixture.instance), 0);
+        let mut swarm = Swarm::new(Generator::new(SearchTask::unchecked(&steps, &fixture.instance)), 0);
         swarm.grow(50, &|| false);
         assert!(swarm.states().len() >= 50 && swarm.error.is_none(), "{next}");
     }
@@ -706,11 +706,13 @@ fn a_swarm_finds_the_first_false_predicate() {
     );
     let steps = SpecPlan::new(&fixture.module, &fixture.spec);
     let predicates = default_predicates(&fixture.module, &fixture.spec);
-    let mut swarm =
-        Swarm::new(SearchTask { steps: &steps, instance: &fixture.instance, predicates: &predicates }, 0);
+    let mut swarm = Swarm::new(
+        Generator::new(SearchTask { steps: &steps, instance: &fixture.instance, predicates: &predicates }),
+        0,
+    );
     swarm.grow(6, &|| false);
     assert_eq!(
-        [1, 2, 4].map(|position| swarm.false_predicate(position, &|| false)),
+        [1, 2, 4].map(|position| swarm.examine(position, |space, it| space.false_predicate(it, &|| false))),
         [None, Some(1), Some(0)]
     );
 }
@@ -720,8 +722,10 @@ fn visited_states_are_those_of_the_breadth_first_search() {
     let fixture = SearchFixture::new(small(TWO_PHASE), |_| 4, 0..=2);
     let steps = SpecPlan::new(&fixture.module, &fixture.spec);
     let count = |symmetry: Symmetry| {
-        let mut visited =
-            Visited::new(Generator::new(SearchTask::unchecked(&steps, &fixture.instance), &symmetry));
+        let mut visited = Visited::new(Generator::with_symmetry(
+            SearchTask::unchecked(&steps, &fixture.instance),
+            &symmetry,
+        ));
         visited.add_initial(usize::MAX, &|| false).unwrap();
         let mut position = 0;
         while position < visited.len() {

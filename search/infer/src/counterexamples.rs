@@ -7,7 +7,6 @@
 //! `Claim` in names means a property to prove.
 
 pub(crate) mod circuit;
-mod mutation;
 pub(crate) mod sampling;
 
 use std::collections::BTreeMap;

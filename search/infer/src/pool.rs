@@ -5,19 +5,20 @@
 //! A *language* is the set of clauses within the current size limits. A `Swarm` is a set of random walks,
 //! with the states that they have visited.
 
+use eval::compiled::Generator;
+use sampling::Swarm;
 use std::collections::BTreeSet;
 use std::num::NonZero;
 use std::thread;
 
 use budget::Budget;
-use eval::dice::Dice;
 use eval::instance::Instance;
-use eval::search::Swarm;
 use eval::value::{State, Value};
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
 use lang::print_typed::expr as print;
 use lang::typed::Expr;
+use sampling::Dice;
 
 use crate::candidate::Candidate;
 use crate::precondition::Cube;
@@ -47,7 +48,7 @@ pub(crate) struct Pool<'a> {
     explorer: Explorer<'a>,
     instance_set: &'a InstanceSet,
     /// The random walks of each instance, with the divisor of its sample size. An instance may occur twice.
-    swarms: Vec<(Swarm<'a>, usize)>,
+    swarms: Vec<(Swarm<Generator<'a>>, usize)>,
     n_states: usize,
     /// The number of candidates at which more states are sampled next.
     next_growth: usize,
@@ -82,14 +83,17 @@ impl<'a> Pool<'a> {
             violation,
         };
         for (instance, divisor) in instances.instances.iter().zip(instances.sample_divisors.iter().copied()) {
-            pool.push_swarm(Swarm::new(explorer.sampling_task(instance), explorer.options.seed), divisor);
+            pool.push_swarm(
+                Swarm::new(Generator::new(explorer.sampling_task(instance)), explorer.options.seed),
+                divisor,
+            );
         }
         pool.grow_to(FIRST_STATES);
         pool
     }
 
-    fn push_swarm(&mut self, swarm: Swarm<'a>, divisor: usize) -> InstanceId {
-        self.separator.add_instance(swarm.task().instance);
+    fn push_swarm(&mut self, swarm: Swarm<Generator<'a>>, divisor: usize) -> InstanceId {
+        self.separator.add_instance(swarm.space.task().instance);
         self.swarms.push((swarm, divisor));
         InstanceId::from_index(self.swarms.len() - 1)
     }
@@ -111,18 +115,18 @@ impl<'a> Pool<'a> {
         self.instance_ids().find(|id| self.instance(*id) == instance).or_else(|| {
             let room = self.instance_set.spare.iter().find(|room| room.get().is_none())?;
             let task = self.explorer.sampling_task(room.get_or_init(|| instance.clone()));
-            Some(self.push_swarm(Swarm::new(task, self.explorer.options.seed), divisor))
+            Some(self.push_swarm(Swarm::new(Generator::new(task), self.explorer.options.seed), divisor))
         })
     }
 
     pub(crate) fn instance(&self, id: InstanceId) -> &'a Instance {
-        self.swarms[id.index()].0.task().instance
+        self.swarms[id.index()].0.space.task().instance
     }
 
     /// The instances that have states, with those that the walks have reached.
     pub(crate) fn samples(&self) -> Vec<(&Instance, Vec<&State>)> {
         let swarms = self.swarms.iter().map(|(swarm, _)| swarm).filter(|swarm| swarm.states().len() > 0);
-        swarms.map(|swarm| (swarm.task().instance, swarm.states().collect())).collect()
+        swarms.map(|swarm| (swarm.space.task().instance, swarm.states().collect())).collect()
     }
 
     /// The instances that have states, each repeated in proportion to its sample size.
@@ -317,7 +321,11 @@ impl<'a> Pool<'a> {
         state: State,
         claims: &[usize],
     ) -> Option<usize> {
-        let mut swarm = self.swarms[instance_id.index()].0.restarted(state, self.explorer.options.seed);
+        let mut swarm = Swarm::starting_in(
+            self.swarms[instance_id.index()].0.space.fork(),
+            state,
+            self.explorer.options.seed,
+        );
         let violated =
             self.explorer.walk(&mut swarm, PRESUMED_SUCCESSORS).filter(|(_, it)| claims.contains(it));
         let n_good = self.separator.n_good();
@@ -341,8 +349,10 @@ impl<'a> Pool<'a> {
         if self.n_states == FIRST_STATES {
             for id in self.instance_ids() {
                 if self.swarms[id.index()].1 < SAMPLE_DIVISOR {
-                    let swarm =
-                        Swarm::with_novelty(self.swarms[id.index()].0.task(), self.explorer.options.seed);
+                    let swarm = Swarm::with_novelty(
+                        Generator::new(self.swarms[id.index()].0.space.task()),
+                        self.explorer.options.seed,
+                    );
                     self.push_swarm(swarm, 2 * self.swarms[id.index()].1);
                 }
             }

@@ -2,6 +2,8 @@
 //!
 //! A `Swarm` is a set of random walks, with the states that they have visited.
 
+use eval::compiled::Generator;
+use sampling::Swarm;
 use std::cell::Cell;
 use std::sync::OnceLock;
 
@@ -13,7 +15,7 @@ use eval::instance::{
     Choices, Constant, EnumeratedInstance, Instance, Sizes, instances_until, random_instance,
 };
 use eval::samples::{MAX_TRIES, Sample, Samples, Size, most_typical};
-use eval::search::{SearchTask, Swarm};
+use eval::search::SearchTask;
 use eval::successors::{SpecPlan, SuccessorError};
 use eval::value::Value;
 use lang::ids::{Id, IdVec, define_id};
@@ -90,7 +92,7 @@ impl<'a> Explorer<'a> {
     /// Whether a sample of the states with relaxed choices satisfies the properties. If not, these may depend
     /// on the same choice being made twice.
     pub(crate) fn tolerates_relaxation(&self, instance: &Instance) -> bool {
-        let mut swarm = Swarm::new(self.sampling_task(instance), self.options.seed);
+        let mut swarm = Swarm::new(Generator::new(self.sampling_task(instance)), self.options.seed);
         self.walk(&mut swarm, RELAXED_STATES).is_none()
     }
 
@@ -224,16 +226,17 @@ impl<'a> Explorer<'a> {
 
     /// Continues the walks until about `n` states are known. If a new state violates a property, returns the
     /// indices of the state and the property.
-    pub(crate) fn walk(&self, swarm: &mut Swarm<'_>, n: usize) -> Option<(usize, usize)> {
+    pub(crate) fn walk(&self, swarm: &mut Swarm<Generator<'_>>, n: usize) -> Option<(usize, usize)> {
         let until = Budget::new(self.options.time / TIME_DIVISOR);
         let is_over = || self.is_past(until);
         let n_known = swarm.states().len();
         swarm.grow(n, &is_over);
         swarm.complete(n, &is_over);
         let new = n_known..swarm.states().len();
-        let evaluator = Evaluator::new(self.module, swarm.task().instance, Bounds::Bounded).until(&is_over);
+        let evaluator =
+            Evaluator::new(self.module, swarm.space.task().instance, Bounds::Bounded).until(&is_over);
         let mut violation_at = |position| {
-            let claim = swarm.false_predicate(position, &is_over)?;
+            let claim = swarm.examine(position, |space, state| space.false_predicate(state, &is_over))?;
             let moment = Moment { now: swarm.states().nth(position), next: None };
             let is_false = evaluator.formula(&self.protocol.claims[claim].formula, moment) == Ok(false);
             is_false.then_some((position, claim))
@@ -254,15 +257,18 @@ impl<'a> Explorer<'a> {
     /// The confirmed trace of a walk that has reached a violating state, or a shorter one.
     pub(crate) fn violation_from_walk(
         &self,
-        swarm: &Swarm<'_>,
+        swarm: &Swarm<Generator<'_>>,
         state: usize,
         claim: usize,
     ) -> Option<Box<Violation>> {
         let Self { module, protocol, .. } = self;
         let property = Property::Invariants(protocol.claims.clone());
         let search = ViolationSearch::new(module, protocol.safety_spec.clone(), property, self.stop.flag());
-        let found =
-            search.shortened(search.confirm(swarm.task().instance, swarm.trace(state)?, Some(claim))?);
+        let found = search.shortened(search.confirm(
+            swarm.space.task().instance,
+            swarm.space.trace(swarm.path_to(state))?,
+            Some(claim),
+        )?);
 
         let (theorems, claim) =
             (protocol.theorems_with(found.invariant?), protocol.claim_text(module, found.invariant?));

@@ -3,19 +3,19 @@
 //! Invariant: every sampled step is a step of the specification, so the premises of a valid proof hold of all.
 
 use eval::compiled::Generator;
-use eval::dice::Dice;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::hash::FastHash;
 use eval::instance::Instance;
 use eval::replay::Counterexample;
 use eval::samples::{Samples, Size, most_typical};
-use eval::search::symmetry::Symmetry;
-use eval::search::{SearchTask, Swarm};
+use eval::search::SearchTask;
 use eval::specification::SafetySpec;
 use eval::successors::SpecPlan;
 use eval::value::State;
 use indexmap::IndexSet;
 use lang::typed::{Expr, Module, Quantifier};
+use sampling::Dice;
+use sampling::Swarm;
 use vcgen::decompose::liveness::Goal;
 use vcgen::expr::{and, quantifier};
 
@@ -72,7 +72,7 @@ pub(crate) fn reachable(
     let in_tail = quantifier(Quantifier::Exists, goal.violation.fixed.clone(), and(facts, goal.span));
     let sample = |(instance, n_states): (Instance, usize)| {
         // Random walks reach deep states, and the neighbors of these add the steps that the walks did not take.
-        let mut swarm = Swarm::new(SearchTask::unchecked(sampler.plan, &instance), 0);
+        let mut swarm = Swarm::new(Generator::new(SearchTask::unchecked(sampler.plan, &instance)), 0);
         swarm.grow(n_states / 2, is_over);
         let mut states: Vec<State> = swarm.states().cloned().collect();
         let evaluator = Evaluator::new(module, &instance, Bounds::Bounded);
@@ -145,7 +145,7 @@ impl Sampler<'_> {
         n_states: usize,
         is_wanted: &dyn Fn(&State) -> bool,
     ) -> IndexSet<State, FastHash> {
-        let mut generator = Generator::new(SearchTask::unchecked(self.plan, instance), &Symmetry::none());
+        let mut generator = Generator::new(SearchTask::unchecked(self.plan, instance));
         let (mut states, dice): (IndexSet<State, FastHash>, _) = (starts.into_iter().collect(), Dice::new(0));
         for _ in 0..n_states {
             let start = states.get_index(dice.below(states.len())).cloned();
@@ -177,7 +177,7 @@ impl Sampler<'_> {
             let moment = Moment { now: Some(state), next: None };
             self.constraints.iter().all(|constraint| evaluator.formula(constraint, moment) == Ok(true))
         };
-        let mut generator = Generator::new(SearchTask::unchecked(self.plan, instance), &Symmetry::none());
+        let mut generator = Generator::new(SearchTask::unchecked(self.plan, instance));
         let mut states: IndexSet<State, FastHash> = first.into_iter().filter(is_allowed).collect();
         let (mut steps, mut from) = (Vec::new(), 0);
         while let Some(state) = states.get_index(from).cloned().filter(|_| !(self.is_over)()) {

@@ -7,6 +7,7 @@ mod deep;
 mod large_integers;
 mod undefined;
 
+use sampling::Swarm;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -19,8 +20,8 @@ use eval::instance::Instance;
 use eval::samples::Samples;
 use eval::search::symmetry::{Permutation, Symmetry};
 use eval::search::{
-    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, Trace, Visited, check_trace,
-    conjuncts, search,
+    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Trace, Visited, check_trace, conjuncts,
+    search,
 };
 use eval::specification::{SafetySpec, invariance_claim, refinement};
 use eval::successors::{SpecPlan, Stepper, SuccessorError};
@@ -143,7 +144,7 @@ impl<'a> ViolationSearch<'a> {
                 self.check_steps(instance, max_states, Some(step), budget)
             }
             (Method::Walks(max_states), _) => {
-                self.walk(&mut Swarm::new(self.task(instance), 0), max_states, budget)
+                self.walk(&mut Swarm::new(Generator::new(self.task(instance)), 0), max_states, budget)
             }
         }
     }
@@ -162,7 +163,8 @@ impl<'a> ViolationSearch<'a> {
         budget: Budget,
         found: &mut BTreeMap<usize, Option<Violation>>,
     ) -> Result<(), NoViolation> {
-        let (mut swarm, is_over) = (Swarm::with_scripts(self.task(instance), 0), || self.is_over(budget));
+        let (mut swarm, is_over) =
+            (Swarm::with_scripts(Generator::new(self.task(instance)), 0), || self.is_over(budget));
         let mut position = 0;
         while found.len() < self.invariants().len() && !is_over() {
             swarm.grow(position + 1, &is_over);
@@ -170,10 +172,12 @@ impl<'a> ViolationSearch<'a> {
                 return Err(end_of(&swarm));
             }
 
-            if let Some(invariant) = swarm.false_predicate(position, &is_over) {
-                found
-                    .entry(invariant)
-                    .or_insert_with(|| self.confirm(instance, swarm.trace(position)?, Some(invariant)));
+            if let Some(invariant) =
+                swarm.examine(position, |space, state| space.false_predicate(state, &is_over))
+            {
+                found.entry(invariant).or_insert_with(|| {
+                    self.confirm(instance, swarm.space.trace(swarm.path_to(position))?, Some(invariant))
+                });
             }
             position += 1;
         }
@@ -299,7 +303,7 @@ impl<'a> ViolationSearch<'a> {
         let is_finite = known.iter().flatten().all(|state| state.iter().all(eval::value::Value::is_finite));
         let symmetry = if is_finite { self.symmetry(instance) } else { Symmetry::none() };
 
-        let mut visited = Visited::new(Generator::new(self.task(instance), &symmetry));
+        let mut visited = Visited::new(Generator::with_symmetry(self.task(instance), &symmetry));
         visited.add_initial(usize::MAX, &is_over).map_err(NoViolation::Failed)?;
 
         let mut position = 0;
@@ -337,22 +341,26 @@ impl<'a> ViolationSearch<'a> {
     /// Continues random walks until one violates the property.
     fn walk(
         &self,
-        swarm: &mut Swarm<'_>,
+        swarm: &mut Swarm<Generator<'_>>,
         max_states: usize,
         budget: Budget,
     ) -> Result<Violation, NoViolation> {
-        let (instance, is_over) = (swarm.task().instance, || self.is_over(budget));
+        let (instance, is_over) = (swarm.space.task().instance, || self.is_over(budget));
         let evaluator = Evaluator::new(self.steps.module(), instance, Bounds::Strict).until(&is_over);
 
         let n_checked = swarm.states().len();
         for position in n_checked..max_states {
             swarm.grow(position + 1, &is_over);
             let Some(state) = swarm.states().nth(position) else { break };
-            let is_bad_step = self.violates_refinement(&evaluator, swarm.parent_state(position), state);
+            let is_bad_step =
+                self.violates_refinement(&evaluator, swarm.parent(position).map(|it| swarm.state(it)), state);
 
-            let invariant = swarm.false_predicate(position, &is_over);
+            let invariant = swarm.examine(position, |space, state| space.false_predicate(state, &is_over));
             if is_bad_step || invariant.is_some() {
-                let found = swarm.trace(position).and_then(|trace| self.confirm(instance, trace, invariant));
+                let found = swarm
+                    .space
+                    .trace(swarm.path_to(position))
+                    .and_then(|trace| self.confirm(instance, trace, invariant));
                 return found.ok_or_else(|| end_of(swarm));
             }
         }
@@ -365,7 +373,7 @@ impl<'a> ViolationSearch<'a> {
 }
 
 /// Why walks have ended without a violation.
-fn end_of(swarm: &Swarm<'_>) -> NoViolation {
+fn end_of(swarm: &Swarm<Generator<'_>>) -> NoViolation {
     let incomplete = NoViolation::Incomplete { n_states: swarm.states().len(), depth: 0 };
     swarm.error.clone().map_or(incomplete, NoViolation::Failed)
 }

@@ -27,7 +27,7 @@ pub struct InductionSearch<'a> {
     /// The model.
     pub formulas: &'a mut Formulas,
     /// Its samples.
-    pub mutator: &'a mut Mutator,
+    pub mutator: &'a Mutator,
     /// The positions of the invariants that a state before a step must satisfy.
     pub hypotheses: Vec<usize>,
     /// The formulas for which counterexamples are wanted.

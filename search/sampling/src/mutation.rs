@@ -1,35 +1,39 @@
 //! Changes a state a little, with values that the samples have at the same place. The result has the types of a
 //! reachable state, although nobody has stated them, but need not be reachable.
+//!
+//! A value that knows its sort may also become any other of that sort, since a type invariant may allow more than was seen.
 
 use std::collections::BTreeMap;
-use std::mem::discriminant;
+use std::hash::BuildHasher;
 
 use budget::Work;
-use checker::{Handle, Stepper, Value};
+use checker::Stepper;
 use indexmap::IndexSet;
-use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use rustc_hash::FxBuildHasher;
 
-use crate::{Samples, State};
+use crate::{Compound, Dice, Interner, Parts};
 
 /// Mutates states at random.
 #[derive(Debug)]
-pub struct Mutator {
-    samples: Vec<State>,
+pub struct Mutator<I: Interner = Stepper> {
+    samples: Vec<Vec<I::Key>>,
     /// The place of each variable.
-    variables: Vec<Place>,
-    random: Random,
+    variables: Vec<Place<I::Value>>,
+    by_sort: BySort<I::Value>,
+    dice: Dice,
 }
 
+type Values<V> = IndexSet<V, FxBuildHasher>;
+type BySort<V> = BTreeMap<u64, Values<V>>;
+
 /// A variable or a part of one, such as "the field `term` of a member of `messages`".
-#[derive(Debug, Default)]
-struct Place {
+#[derive(Debug)]
+struct Place<V> {
     /// Its values in the samples.
-    values: IndexSet<Value, FxBuildHasher>,
-    /// Whether these include functions with different domains.
-    has_several_domains: bool,
-    parts: BTreeMap<Part, Place>,
+    values: Values<V>,
+    /// The hashes of the domains of the functions among these.
+    domains: Values<u64>,
+    parts: BTreeMap<Part, Place<V>>,
 }
 
 /// A step from a value to a part of it.
@@ -39,193 +43,212 @@ enum Part {
     Member,
     /// The value of a function for any argument.
     Result,
-    /// One field of the records or tuples with this domain.
-    Field { domain: Vec<Value>, key: Value },
+    /// One field of the records or tuples with this shape.
+    Field { shape: u64, position: usize },
 }
 
-impl Mutator {
+/// One mutation of a value.
+struct Mutation<'m, V> {
+    by_sort: &'m BySort<V>,
+    dice: &'m Dice,
+}
+
+impl<I: Interner> Mutator<I> {
     /// A mutator with the values of some samples. There is none without a state or a variable.
-    pub fn new(stepper: &Stepper, samples: &Samples) -> Option<Self> {
-        let samples: Vec<State> = samples.states().cloned().collect();
-        let mut variables = Vec::new();
+    pub fn new(interner: &I, samples: Vec<Vec<I::Key>>) -> Option<Self> {
+        let (mut variables, mut by_sort) = (Vec::new(), BySort::new());
         for variable in 0..samples.first()?.len() {
-            let handles: IndexSet<Handle, FxBuildHasher> = samples.iter().map(|it| it[variable]).collect();
+            let keys: Values<&I::Key> = samples.iter().map(|it| &it[variable]).collect();
             let mut place = Place::default();
-            for handle in handles {
-                place.add(&stepper.export(handle));
+            for key in keys {
+                place.add(&mut interner.value(key), &mut by_sort);
             }
             variables.push(place);
         }
-        (!variables.is_empty()).then(|| Self {
-            samples,
-            variables,
-            random: Random(SplitMix64::seed_from_u64(0)),
-        })
+        (!variables.is_empty()).then(|| Self { samples, variables, by_sort, dice: Dice::new(0) })
     }
 
     /// Makes the following mutations depend on this number alone.
     pub fn seed(&mut self, seed: u64) {
-        self.random = Random(SplitMix64::seed_from_u64(seed));
+        self.dice = Dice::new(seed);
     }
 
     /// The samples. The first is an initial state.
-    pub(crate) fn samples(&self) -> &[State] {
+    pub(crate) fn samples(&self) -> &[Vec<I::Key>] {
         &self.samples
     }
 
     /// A random one of them.
-    pub(crate) fn sample(&mut self) -> State {
-        self.samples[self.random.below(self.samples.len())].clone()
+    pub(crate) fn sample(&self) -> &Vec<I::Key> {
+        &self.samples[self.below(self.samples.len())]
     }
 
     /// A random number below a positive one.
-    pub(crate) fn below(&mut self, limit: usize) -> usize {
-        self.random.below(limit)
+    pub(crate) fn below(&self, limit: usize) -> usize {
+        self.dice.below(limit)
+    }
+
+    /// The positions of the variables, each the more often the more ways there are to change it.
+    pub fn weighted_variables(&self) -> Vec<usize> {
+        let repeated = |(variable, place): (usize, &Place<I::Value>)| {
+            std::iter::repeat_n(variable, place.n_values().isqrt())
+        };
+        self.variables.iter().enumerate().flat_map(repeated).collect()
     }
 
     /// A state that differs from this one in a few places, or in none. Most changes are to the `preferred` variables,
     /// if there are any.
-    pub(crate) fn mutant(&mut self, stepper: &mut Stepper, state: &[Handle], preferred: &[usize]) -> State {
-        if self.random.below(5) == 0
-            && let Some(mutant) = self.with_other_process(stepper, state)
+    pub fn mutant(&self, interner: &mut I, state: &[I::Key], preferred: &[usize]) -> Vec<I::Key> {
+        if self.below(5) == 0
+            && let Some(mutant) = self.with_other_process(interner, state)
         {
             return mutant;
         }
 
         let mut mutant = state.to_vec();
         loop {
-            let variable = if preferred.is_empty() || self.random.below(4) == 0 {
-                self.random.below(state.len())
+            let variable = if preferred.is_empty() || self.below(4) == 0 {
+                self.below(state.len())
             } else {
-                preferred[self.random.below(preferred.len())]
+                preferred[self.below(preferred.len())]
             };
-            let mut value = stepper.export(mutant[variable]);
-            self.variables[variable].mutate(&mut value, &mut self.random);
-            mutant[variable] = import(stepper, &value);
-            if self.random.below(2) == 0 {
+            mutant[variable] = self.changed(interner, variable, &mutant[variable]);
+            if self.below(2) == 0 {
                 return mutant;
             }
         }
     }
 
+    /// A value for a variable that differs from this one in one place, or in none.
+    pub fn changed(&self, interner: &mut I, variable: usize, key: &I::Key) -> I::Key {
+        let mut value = interner.value(key);
+        Mutation { by_sort: &self.by_sort, dice: &self.dice }.change(&self.variables[variable], &mut value);
+        interner.key(value)
+    }
+
+    /// One of the values that a variable has in the samples.
+    pub fn value_of(&self, variable: usize) -> I::Value {
+        draw(&self.variables[variable].values, &self.dice)
+    }
+
     /// Gives one argument, in all variables with the same domain, the values that another has in some sample. The
     /// variables of a process often constrain each other, so that it cannot get there by single changes.
-    fn with_other_process(&mut self, stepper: &mut Stepper, state: &[Handle]) -> Option<State> {
-        let Value::Function(chosen) = stepper.export(state[self.random.below(state.len())]) else {
-            return None;
-        };
-        if chosen.is_empty() {
-            return None;
-        }
-        let sample = &self.samples[self.random.below(self.samples.len())];
-        let target = self.random.below(chosen.len());
-        let source = self.random.below(chosen.len());
+    fn with_other_process(&self, interner: &mut I, state: &[I::Key]) -> Option<Vec<I::Key>> {
+        let mut chosen = interner.value(&state[self.below(state.len())]);
+        let (domain, n) = chosen.with_parts(|it| results(it).map(|(domain, all)| (domain, all.len())))?;
+        let (sample, target, source) = (self.sample(), self.below(n), self.below(n));
 
         let mut mutant = state.to_vec();
-        for (handle, sampled) in mutant.iter_mut().zip(sample) {
-            if let Value::Function(mut own) = stepper.export(*handle)
-                && let Value::Function(mut other) = stepper.export(*sampled)
-                && have_same_domain(&own, &chosen)
-                && have_same_domain(&other, &chosen)
-            {
-                let source = if has_fields(&own) { target } else { source };
-                own[target].1 = other.swap_remove(source).1;
-                *handle = import(stepper, &Value::Function(own));
+        for (key, sampled) in mutant.iter_mut().zip(sample) {
+            let result = interner.value(sampled).with_parts(|parts| {
+                let source = if matches!(parts, Parts::Fields(..)) { target } else { source };
+                results(parts).filter(|it| it.0 == domain)?.1.get(source).map(|it| (**it).clone())
+            });
+            let Some(result) = result else { continue };
+            let mut own = interner.value(key);
+            let replace = |parts: Parts<'_, I::Value>| {
+                **results(parts).filter(|it| it.0 == domain)?.1.get_mut(target)? = result;
+                Some(())
+            };
+            if own.with_parts(replace).is_some() {
+                *key = interner.key(own);
             }
         }
         Some(mutant)
     }
 }
 
-impl Place {
-    fn add(&mut self, value: &Value) {
-        Work::Member.charge(n_parts(value));
+impl<V> Default for Place<V> {
+    fn default() -> Self {
+        Self { values: Values::default(), domains: Values::default(), parts: BTreeMap::new() }
+    }
+}
+
+impl<V: Compound> Place<V> {
+    fn add(&mut self, value: &mut V, by_sort: &mut BySort<V>) {
+        Work::Member.charge(value.cost());
         if self.values.contains(value) {
             return;
         }
-        match value {
-            Value::Set(members) => {
-                for member in members {
-                    self.parts.entry(Part::Member).or_default().add(member);
-                }
-            }
-            Value::Function(pairs) => {
-                if let Some(Value::Function(last)) = self.values.last() {
-                    self.has_several_domains |= !have_same_domain(last, pairs);
-                }
-                for (position, (_, result)) in pairs.iter().enumerate() {
-                    self.parts.entry(Part::of(pairs, position)).or_default().add(result);
-                }
-            }
-            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => {}
-        }
         self.values.insert(value.clone());
+        if let Some(sort) = value.sort() {
+            by_sort.entry(sort).or_default().insert(value.clone());
+        }
+        value.with_parts(|parts| {
+            if let Parts::Results(pairs) = &parts {
+                self.domains.insert(domain(pairs));
+            }
+            for (part, value) in each_part(parts) {
+                self.parts.entry(part).or_default().add(value, by_sort);
+            }
+        });
     }
 
-    /// One of the values. The early ones are small, and are preferred.
-    fn draw(&self, random: &mut Random) -> Value {
-        let n_first =
-            if random.below(2) == 0 { self.values.len() } else { random.below(self.values.len()) + 1 };
-        self.values[random.below(n_first)].clone()
+    fn n_values(&self) -> usize {
+        self.values.len() + self.parts.values().map(Self::n_values).sum::<usize>()
+    }
+}
+
+impl<V: Compound> Mutation<'_, V> {
+    fn change(&self, place: &Place<V>, value: &mut V) {
+        let change_part = |parts: Parts<'_, V>| match parts {
+            Parts::Members(members) => self.change_set(place, members),
+            Parts::Results(pairs)
+                if place.domains.len() > 1 && (pairs.is_empty() || self.dice.below(3) == 0) =>
+            {
+                self.resize(place, pairs)
+            }
+            Parts::None | Parts::Results(_) | Parts::Fields(..) => {
+                let mut all = each_part(parts);
+                let position = self.dice.below(all.len());
+                let (part, value) = all.get_mut(position)?;
+                self.change(place.parts.get(part)?, value);
+                Some(())
+            }
+        };
+        if self.dice.below(6) == 0 || value.with_parts(change_part).is_none() {
+            *value = self.of_same_sort(value).unwrap_or_else(|| draw(&place.values, self.dice));
+        }
     }
 
-    fn mutate(&self, value: &mut Value, random: &mut Random) {
-        let is_changed = random.below(6) > 0
-            && match value {
-                Value::Set(members) => self.mutate_set(members, random).is_some(),
-                Value::Function(pairs) => self.mutate_function(pairs, random).is_some(),
-                Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => {
-                    false
-                }
-            };
-        if !is_changed {
-            *value = self.draw(random);
+    /// Sometimes, a value that the samples need not have at this place.
+    fn of_same_sort(&self, value: &V) -> Option<V> {
+        let known = self.by_sort.get(&value.sort()?)?;
+        match self.dice.below(8) {
+            0 => Some(draw(known, self.dice)),
+            1 | 2 => self.dice.pick(&value.adjacent()).cloned(),
+            _ => None,
         }
     }
 
-    fn mutate_set(&self, members: &mut Vec<Value>, random: &mut Random) -> Option<()> {
-        let place = self.parts.get(&Part::Member)?;
-        if members.is_empty() || random.below(3) == 0 {
-            members.push(place.draw(random));
-            return Some(());
+    fn change_set(&self, place: &Place<V>, members: &mut Vec<V>) -> Option<()> {
+        let place = place.parts.get(&Part::Member)?;
+        let position = self.dice.below(members.len());
+        match if members.is_empty() { 0 } else { self.dice.below(7) } {
+            0 | 1 => members.push(draw(&place.values, self.dice)),
+            2 | 3 => drop(members.remove(position)),
+            choice => {
+                // Two messages that differ in one field break many invariants.
+                members.extend((choice == 4).then(|| members[position].clone()));
+                self.change(place, &mut members[position]);
+            }
         }
-
-        let position = random.below(members.len());
-        if random.below(2) == 0 {
-            members.remove(position);
-        } else {
-            place.mutate(&mut members[position], random);
-        }
-        Some(())
-    }
-
-    fn mutate_function(&self, pairs: &mut Vec<(Value, Value)>, random: &mut Random) -> Option<()> {
-        let may_resize = self.has_several_domains && !has_fields(pairs);
-        if may_resize && (pairs.is_empty() || random.below(3) == 0) {
-            return self.resize(pairs, random);
-        }
-        if pairs.is_empty() {
-            return None;
-        }
-        let position = random.below(pairs.len());
-        self.parts.get(&Part::of(pairs, position))?.mutate(&mut pairs[position].1, random);
         Some(())
     }
 
     /// Adds an argument or removes one. A sequence changes at its end, and so stays one.
-    fn resize(&self, pairs: &mut Vec<(Value, Value)>, random: &mut Random) -> Option<()> {
-        let Value::Function(mut other) = self.draw(random) else { return None };
-        if has_fields(&other) {
-            return None;
-        }
+    fn resize(&self, place: &Place<V>, pairs: &mut Vec<(V, V)>) -> Option<()> {
+        let mut other = draw(&place.values, self.dice).with_parts(|it| {
+            if let Parts::Results(pairs) = it { Some(std::mem::take(pairs)) } else { None }
+        })?;
         let are_sequences = is_sequence(pairs) && is_sequence(&other);
 
-        if !pairs.is_empty() && (other.is_empty() || random.below(2) == 0) {
-            pairs.remove(if are_sequences { pairs.len() - 1 } else { random.below(pairs.len()) });
+        if !pairs.is_empty() && (other.is_empty() || self.dice.below(2) == 0) {
+            pairs.remove(if are_sequences { pairs.len() - 1 } else { self.dice.below(pairs.len()) });
         } else if !other.is_empty() {
-            let (mut key, result) = other.swap_remove(random.below(other.len()));
+            let (mut key, result) = other.swap_remove(self.dice.below(other.len()));
             if are_sequences {
-                key = Value::Int(i64::try_from(pairs.len()).ok()? + 1);
+                key = V::number(i64::try_from(pairs.len()).ok()? + 1);
             }
             pairs.retain(|(known, _)| *known != key);
             pairs.push((key, result));
@@ -234,53 +257,65 @@ impl Place {
     }
 }
 
-impl Part {
-    /// The part of a function at a position among its pairs.
-    fn of(pairs: &[(Value, Value)], position: usize) -> Self {
-        if !has_fields(pairs) {
-            return Self::Result;
+/// The values that lack one member of a set, at any depth.
+pub fn without_one_member<V: Compound>(value: &V) -> Vec<V> {
+    let edited = |edit: &dyn Fn(Parts<'_, V>)| {
+        let mut copy = value.clone();
+        copy.with_parts(edit);
+        copy
+    };
+    let (is_set, parts): (bool, Vec<V>) = value.clone().with_parts(|parts| {
+        (matches!(parts, Parts::Members(_)), each_part(parts).into_iter().map(|it| it.1.clone()).collect())
+    });
+
+    let mut all = Vec::new();
+    for position in (0..parts.len()).filter(|_| is_set) {
+        all.push(edited(&|parts| {
+            if let Parts::Members(members) = parts {
+                members.remove(position);
+            }
+        }));
+    }
+    for (position, part) in parts.iter().enumerate() {
+        for smaller in without_one_member(part) {
+            all.push(edited(&|parts| each_part(parts)[position].1.clone_from(&smaller)));
         }
-        Self::Field {
-            domain: pairs.iter().map(|(key, _)| key.clone()).collect(),
-            key: pairs[position].0.clone(),
+    }
+    all
+}
+
+/// One of some values. The early ones are small, and are preferred.
+fn draw<V: Clone>(values: &Values<V>, dice: &Dice) -> V {
+    let n_first = if dice.below(2) == 0 { values.len() } else { dice.below(values.len()) + 1 };
+    values[dice.below(n_first)].clone()
+}
+
+fn each_part<V>(parts: Parts<'_, V>) -> Vec<(Part, &mut V)> {
+    match parts {
+        Parts::None => Vec::new(),
+        Parts::Members(members) => members.iter_mut().map(|it| (Part::Member, it)).collect(),
+        Parts::Results(pairs) => pairs.iter_mut().map(|(_, it)| (Part::Result, it)).collect(),
+        Parts::Fields(shape, fields) => {
+            (0..).zip(fields).map(|(position, it)| (Part::Field { shape, position }, it)).collect()
         }
     }
 }
 
-/// Whether a function is a record, or a tuple of values of different kinds, so that its results are not interchangeable.
-fn has_fields(pairs: &[(Value, Value)]) -> bool {
-    let Some((first_key, first)) = pairs.first() else { return false };
-    let is_mixed = || pairs.iter().any(|(_, result)| discriminant(result) != discriminant(first));
-    matches!(first_key, Value::Str(_)) || (is_sequence(pairs) && is_mixed())
-}
-
-fn is_sequence(pairs: &[(Value, Value)]) -> bool {
-    (1..).zip(pairs).all(|(index, (key, _))| *key == Value::Int(index))
-}
-
-fn have_same_domain(left: &[(Value, Value)], right: &[(Value, Value)]) -> bool {
-    left.iter().map(|(key, _)| key).eq(right.iter().map(|(key, _)| key))
-}
-
-/// Interns a value, and charges the work of that and of its export.
-pub(crate) fn import(stepper: &mut Stepper, value: &Value) -> Handle {
-    Work::Member.charge(n_parts(value));
-    stepper.import(value)
-}
-
-fn n_parts(value: &Value) -> u64 {
-    match value {
-        Value::Set(members) => 1 + members.iter().map(n_parts).sum::<u64>(),
-        Value::Function(pairs) => 1 + pairs.iter().map(|(key, it)| n_parts(key) + n_parts(it)).sum::<u64>(),
-        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => 1,
+/// A hash of the domain of a function or a record that is not empty, and its results.
+fn results<V: Compound>(parts: Parts<'_, V>) -> Option<(u64, Vec<&mut V>)> {
+    match parts {
+        Parts::Results(pairs) if !pairs.is_empty() => {
+            Some((domain(pairs), pairs.iter_mut().map(|(_, it)| it).collect()))
+        }
+        Parts::Fields(shape, fields) => Some((shape, fields)),
+        Parts::None | Parts::Members(_) | Parts::Results(_) => None,
     }
 }
 
-#[derive(Debug)]
-struct Random(SplitMix64);
+fn domain<V: Compound>(pairs: &[(V, V)]) -> u64 {
+    FxBuildHasher.hash_one(Vec::from_iter(pairs.iter().map(|(key, _)| key)))
+}
 
-impl Random {
-    fn below(&mut self, limit: usize) -> usize {
-        usize::try_from(self.0.next_u64() % limit as u64).expect("it is below a `usize`")
-    }
+pub(crate) fn is_sequence<V: Compound>(pairs: &[(V, V)]) -> bool {
+    (1..).zip(pairs).all(|(index, (key, _))| *key == V::number(index))
 }

@@ -1,24 +1,20 @@
 //! Collects reachable states by random walks, and finds the violations among them.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use budget::Budget;
 use budget::stop::Stop;
-use checker::{Order, Start, Violation};
+use checker::{Start, Violation};
 use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
-use crate::State;
 use crate::formulas::{Formula, Formulas};
-
-/// The number of steps of one walk.
-const WALK_LENGTH: usize = 12;
+use crate::{Mutator, PlainSpace, State, Swarm};
 
 /// When the walks end.
 #[derive(Clone, Copy, Debug)]
 pub struct WalkLimits<'a> {
-    /// The number of distinct states. There are at most half as many walks.
+    /// The number of distinct states.
     pub n_states: usize,
     /// The work of all walks.
     pub work: Duration,
@@ -31,48 +27,27 @@ pub struct WalkLimits<'a> {
 /// Distinct reachable states.
 #[derive(Debug, Default)]
 pub struct Samples {
-    /// Each state with the position of the one from which it was first reached, unless it is initial.
+    /// Each state with the position of the one before it, unless it is initial.
     parents: IndexMap<State, Option<usize>, FxBuildHasher>,
 }
 
 impl Samples {
-    /// Each walk continues from a state that some action has reached. The actions take turns, so rare ones get their
-    /// share.
+    /// Walks in a model.
     pub fn walk(formulas: &mut Formulas, limits: WalkLimits<'_>) -> Self {
         let budget = Budget::new(limits.work);
-        let mut samples = Self::default();
-        let mut reached_by_action: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-        let mut seed = 0;
+        let is_over = || limits.stop.is_set() || budget.is_exhausted();
+        let mut swarm = Swarm::new(PlainSpace { formulas, constraints: limits.constraints }, 0);
+        // The steps of a configured model may be costly, and none is computed in vain.
+        swarm.max_offers = 1;
+        swarm.grow(limits.n_states, &is_over);
+        swarm.complete(limits.n_states, &is_over);
+        let parents = swarm.states().enumerate().map(|(at, state)| (state.clone(), swarm.parent(at)));
+        Self { parents: parents.collect() }
+    }
 
-        for number in 0..limits.n_states / 2 {
-            if limits.stop.is_set() || budget.is_exhausted() || samples.parents.len() >= limits.n_states {
-                break;
-            }
-
-            let starts = reached_by_action.values().nth(number % (reached_by_action.len() + 1));
-            let mut current = starts.map(|all| all[number * number % all.len()]);
-            for _ in 0..WALK_LENGTH {
-                seed += 1;
-                let from = current.map(|position| &samples.state(position)[..]);
-                let successors = formulas.stepper.successors(from, Order::Random { seed, limit: 1 });
-                let Some(next) = successors.into_iter().flatten().next() else { break };
-                let is_within =
-                    limits.constraints.iter().all(|it| formulas.holds(*it, &next.state) != Some(false));
-
-                let n_known = samples.parents.len();
-                let entry = samples.parents.entry(next.state);
-                let position = entry.index();
-                entry.or_insert(current);
-                if !is_within {
-                    break;
-                }
-                if position == n_known {
-                    reached_by_action.entry(next.action).or_default().push(position);
-                }
-                current = Some(position);
-            }
-        }
-        samples
+    /// A mutator with their values.
+    pub fn mutator(&self, formulas: &Formulas) -> Option<Mutator> {
+        Mutator::new(&formulas.stepper, self.states().cloned().collect())
     }
 
     /// The states, in the order in which they were found. The first is initial.

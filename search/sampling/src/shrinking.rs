@@ -5,8 +5,7 @@ use std::time::Duration;
 use budget::Budget;
 use checker::{Handle, Stepper, Value};
 
-use crate::mutation::import;
-use crate::{Formula, InductionSearch, State};
+use crate::{Formula, InductionSearch, Interner, State};
 
 /// The most work for one counterexample.
 const WORK: Duration = Duration::from_millis(200);
@@ -51,7 +50,7 @@ fn simpler_states(stepper: &mut Stepper, state: &[Handle], first: usize, initial
         changed
     };
     let values = simpler(&stepper.export(state[first]), Some(&stepper.export(initial[first])));
-    let mut all: Vec<State> = values.iter().map(|value| with(&[(first, import(stepper, value))])).collect();
+    let mut all: Vec<State> = values.into_iter().map(|value| with(&[(first, stepper.key(value))])).collect();
 
     let differs = |variable: &usize| state[*variable] != initial[*variable];
     for second in (first + 1..state.len()).filter(|it| differs(&first) && differs(it)) {

@@ -19,7 +19,7 @@ pub struct SupportSearch<'a> {
     /// The model.
     pub formulas: &'a mut Formulas,
     /// Its samples.
-    pub mutator: &'a mut Mutator,
+    pub mutator: &'a Mutator,
     /// The invariant that the steps must preserve.
     pub goal: usize,
     /// The positions of their actions.
@@ -62,7 +62,7 @@ impl SupportSearch<'_> {
             let base = match self.mutator.below(4) {
                 0 if !failed.is_empty() => failed[self.mutator.below(failed.len())].clone(),
                 0..=2 if !enabled.is_empty() => enabled[self.mutator.below(enabled.len())].clone(),
-                _ => self.mutator.sample(),
+                _ => self.mutator.sample().clone(),
             };
             let Some(first) = self.try_mutant(&base, self.goal, support, &mut enabled) else { continue };
             let Failure { state, excluding } = self.descend(first, support, &mut failed);

@@ -11,6 +11,7 @@ pub mod edit;
 mod justify;
 mod premises;
 
+use sorted_prover::solving::Techniques;
 use std::collections::BTreeSet;
 
 use anyhow::{Result, bail};
@@ -153,7 +154,7 @@ pub fn infer(
     report_progress("proving the edited module");
     let (change, edited) = edit::add(problem, typed, &premises, Some(&run))?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
-    let second = driver::prove(edited, &selection, &Solving { may_infer: false, ..solving })?;
+    let second = driver::prove(edited, &selection, &solving.without(Techniques::INFERENCE))?;
 
     if is_complete && are_proved(&second, &targets) && are_proved(&second, &change.theorems) {
         let conjuncts = justify::conjuncts(&second, &invariants, &change.theorems, solving.stop);

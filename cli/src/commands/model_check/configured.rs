@@ -1,5 +1,7 @@
 //! Checks the model of a TLC configuration, with overrides from `--size`, `--constant` and `--check`.
 
+use instances::ParsedSpec;
+use instances::neighbors::{Values, with_values};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -102,17 +104,23 @@ pub(super) fn check(
 /// `sorted` instance. The error says why that is not possible.
 pub(super) fn check_instance(
     mut loaded: LoadedModule,
-    constants: &[(String, String)],
+    constants: &[(String, Option<checker::Value>)],
     sorted: Option<(&Problem, Instance, Names<'_>)>,
     request: SearchRequest<'_>,
 ) -> Result<Result<ModelCheckResult, String>> {
     let mut config = Config::default();
-    for (name, text) in constants {
-        let Ok(binding) = constant_binding(&mut loaded, name, text) else {
+    let mut values = Values::new();
+    for (name, value) in constants {
+        let Some(value) = value else {
             return Ok(Err(format!("the value of `{name}` cannot be written in a configuration")));
         };
-        config.bind(binding);
+        values.insert(name.clone(), value.clone());
+        let name = name_with_span(&mut loaded, "--constant", name);
+        config.bind(Binding { name, module: None, args: Vec::new(), to: Replacement::Constant });
     }
+    let spec = ParsedSpec { sources: loaded.sources, root: loaded.root, library: loaded.library };
+    (ParsedSpec { sources: loaded.sources, root: loaded.root, library: loaded.library }, config) =
+        with_values(&spec, &config, &values);
     let model = match compile(&mut loaded, &config, request.args, request.resumed_symbols)? {
         Ok(model) => model,
         Err(errors) => return Ok(Err(errors.into_iter().next().map_or_default(|it| it.message))),
@@ -121,6 +129,7 @@ pub(super) fn check_instance(
     let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
     picture::draw(&model, sorted, report.trace(), request.args)?;
     let mut checked = ModelCheckResult::new(loaded.sources, model, report, request.args);
+    checked.constants.retain(|(name, _)| values.contains_key(name));
     checked.warnings.extend(loaded.diagnostics);
     Ok(Ok(checked))
 }

@@ -29,7 +29,7 @@ pub(super) fn requested(loaded: &LoadedModule, args: &ModelCheck) -> Task {
 /// possible.
 pub(super) fn check(
     loaded: LoadedModule,
-    constants: &[(String, String)],
+    constants: &[(String, Option<checker::Value>)],
     request: SearchRequest<'_>,
 ) -> Result<Result<ModelCheckResult, String>> {
     let args = request.args;

@@ -1,6 +1,7 @@
 //! States, actions and locations as TLC writes them.
 
 use checker::{Label, Location, Model, Value};
+use eval::compiled::without_variants;
 use lang::source::{SourceMap, Span};
 
 #[derive(Clone, Copy)]
@@ -32,7 +33,8 @@ impl Notation<'_> {
     }
 
     pub(super) fn state(self, values: &[Value]) -> String {
-        conjunction(self.model.variables().zip(values), values.len())
+        let values: Vec<Value> = values.iter().map(without_variants).collect();
+        conjunction(self.model.variables().zip(&values), values.len())
     }
 }
 
@@ -44,7 +46,7 @@ pub(super) fn action_name(action: &str) -> &str {
 /// An action with its arguments.
 pub(super) fn call(Label { action, args, .. }: &Label) -> String {
     let (name, values): (_, Vec<String>) =
-        (action_name(action), args.iter().map(|(_, value)| value.to_string()).collect());
+        (action_name(action), args.iter().map(|(_, value)| without_variants(value).to_string()).collect());
     if values.is_empty() { name.to_owned() } else { format!("{name}({})", values.join(",")) }
 }
 

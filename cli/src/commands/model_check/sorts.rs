@@ -29,7 +29,8 @@ pub(super) fn infer(source: impl Into<Source>, args: &ModelCheck) -> Problem {
 /// A call of `ToString` that the check would evaluate.
 fn find_to_string(problem: &Problem, args: &ModelCheck) -> Option<Span> {
     let module = problem.typed.as_ref()?;
-    let named = args.check.iter().chain(&args.draw).filter_map(|name| operator(module, name).ok());
+    let named =
+        args.check.iter().chain(&args.draw).chain(&args.cell).filter_map(|name| operator(module, name).ok());
     let mut formulas: Vec<Expr> = named.map(|it| it.body.clone()).collect();
     formulas.extend(module.facts.iter().map(|fact| fact.statement.clone()));
     if let Some(spec) = main_spec(module) {

@@ -5,28 +5,29 @@ use std::cell::LazyCell;
 use std::time::Instant;
 
 use anyhow::{Result, anyhow, bail};
-use checker::{Confirmation, ItfTypes, Named, Outcome, ViolationKind};
+use checker::{Confirmation, ItfTypes, Named, Outcome, Value, ViolationKind};
 use describe::graph::state::operator;
 use describe::states::{format_constants, overlap_hint};
-use eval::compiled::{self, Converter};
+use eval::compiled::{self, Converter, Extras};
 use eval::evaluate::{Bounds, Evaluator};
 use eval::instance::{Constant, EnumeratedInstance, Instance};
 use eval::search::symmetry::Symmetry;
 use eval::search::{self, Predicate, SearchTask, Trace, check_trace, conjuncts, default_predicates};
 use eval::show::Names;
 use eval::specification::{self, SafetySpec};
-use eval::successors::SpecPlan;
+use eval::successors::{Reads, SpecPlan};
 use lang::diag::{Code, Diagnostic};
 use lang::resolve::UnparsedNames;
-use lang::typed::{Expr, Fact, FactKind, Module};
+use lang::typed::{Expr, Fact, FactKind, Module, Time};
 use problem::Problem;
 use project::load::LoadedModule;
 use project::omissions::SKIPPED_THEOREM;
 use refute::UnrollLimits;
 
+use super::notation::Notation;
 use super::{
-    ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, picture, skipped_theorem,
-    unrolled,
+    ModelCheckResult, SearchRequest, SetupErrors, configured, dump, instance, liveness, picture,
+    skipped_theorem, unrolled,
 };
 use crate::args::ModelCheck;
 
@@ -61,17 +62,15 @@ pub(super) fn check(
     )?;
     let names = Names::new(module, &found.instance);
 
-    let constants = constant_values(module, &found.instance, &names);
-    if let Some(option) = option_without_sorts(args) {
-        let checked = configured::check_instance(
-            untyped,
-            &constants,
-            Some((&problem, found.instance, names)),
-            request,
-        )?;
+    let converter = Converter::new(names.clone());
+    let constants = plain_constants(module, &found.instance, &converter);
+    // A checkpoint holds only what the model checker has computed, so its search must do without the other evaluator.
+    if args.checkpoint.is_some() || args.resume {
+        let sorted = Some((&problem, found.instance, names));
+        let checked = configured::check_instance(untyped, &constants, sorted, request)?;
         return checked
             .map(Ok)
-            .map_err(|reason| anyhow!("`{option}` cannot be used on this instance, since {reason}"));
+            .map_err(|reason| anyhow!("this instance cannot have a checkpoint, since {reason}"));
     }
 
     let (requested, mut reason) = (liveness::requested(&untyped, args), String::new());
@@ -96,20 +95,22 @@ pub(super) fn check(
     Ok(Ok(checked))
 }
 
-/// One of the given options that only the search without sorts has.
-fn option_without_sorts(args: &ModelCheck) -> Option<&'static str> {
-    let options = [
-        ("--cell", args.cell.is_some()),
-        ("--checkpoint", args.checkpoint.is_some()),
-        ("--continue", args.continues),
-        ("--dot", args.dot.is_some()),
-        ("--dump", args.dump.is_some()),
-        ("--resume", args.resume),
-        ("--depth-first", args.depth_first),
-        ("--sample-steps", args.sample_steps),
-        ("--walk-files", args.walk_files.is_some()),
-    ];
-    options.into_iter().find_map(|(option, is_given)| is_given.then_some(option))
+/// The name of each constant, with its value unless it is an operator.
+fn plain_constants(
+    module: &Module,
+    instance: &Instance,
+    converter: &Converter<'_>,
+) -> Vec<(String, Option<Value>)> {
+    let value = |constant: &Constant| match constant {
+        Constant::Value(value) => Some(compiled::without_variants(&converter.plain(value))),
+        Constant::Operator { .. } => None,
+    };
+    module
+        .constants
+        .iter()
+        .zip(&instance.constants)
+        .map(|(symbol, it)| (symbol.name.clone(), value(it)))
+        .collect()
 }
 
 /// Checks the theorems of a module, or the predicates of `--check`, on an instance.
@@ -138,14 +139,21 @@ pub(super) fn check_instance(
     let mut checked = if let Some(depths) = args.unroll.clone() {
         let bound = UnrollLimits { depths, deadline: request.deadline, stop: request.supervisor.stop.flag() };
         let (report, solved) = unrolled::search(task, &spec, &bound, &converter);
-        let model = compiled::compile(task, &symmetry, &converter);
+        let model = compiled::compile(task, Extras::default(), &symmetry, &converter);
         instance.choices = solved.choices.unwrap_or(instance.choices);
         ModelCheckResult {
             unrolled: Some(solved.unrolled),
             ..ModelCheckResult::new(problem.sources.clone(), model, report, args)
         }
     } else {
-        let searched = compiled::search(task, &symmetry, &converter, request.options);
+        let check = |model: &checker::Model, options: checker::Options<'_>| {
+            dump::check(Notation { model, sources: &problem.sources }, SearchRequest { options, ..request })
+        };
+        let extras = Extras {
+            cell: args.cell.as_ref().map(|name| cell(module, name)).transpose()?,
+            ..Extras::default()
+        };
+        let searched = compiled::search(task, extras, &symmetry, &converter, request.options, &check)?;
         let mut checked =
             ModelCheckResult::new(problem.sources.clone(), searched.model, searched.report, args);
         for (position, stuck) in searched.undecided {
@@ -161,7 +169,9 @@ pub(super) fn check_instance(
         }
         checked
     };
-    if let Outcome::Violation(violation) = &mut checked.report.outcome {
+    let last =
+        if let Outcome::Violation(violation) = &mut checked.report.outcome { Some(violation) } else { None };
+    for violation in checked.report.passed.iter_mut().chain(last) {
         // Only this evaluator knows that `Nat` is infinite.
         let task = SearchTask { steps: &steps, instance: &instance, predicates: &predicates };
         let trace =
@@ -174,6 +184,8 @@ pub(super) fn check_instance(
             Some(search::Confirmation::Rejected(span)) => Confirmation::Denied(span),
             None => Confirmation::Partial(violation.span),
         };
+    }
+    if matches!(checked.report.outcome, Outcome::Violation(_)) || checked.report.n_passed > 0 {
         checked.hints.extend(overlap_hint(module, &instance));
     }
     picture::draw_typed(problem, &instance, &converter, checked.report.trace(), args)?;
@@ -182,7 +194,11 @@ pub(super) fn check_instance(
         Outcome::EvaluationError(_, trace) => Some(trace),
         Outcome::Complete | Outcome::Stopped(_) => None,
     };
-    let traces = trace.into_iter().chain(&mut checked.report.deadlock).chain(&mut checked.report.walks);
+    let traces = trace
+        .into_iter()
+        .chain(&mut checked.report.deadlock)
+        .chain(&mut checked.report.walks)
+        .chain(checked.report.passed.iter_mut().map(|it| &mut it.trace));
     let annotated = LazyCell::new(|| {
         let resolved = lang::resolve::resolve(&problem.ast, &problem.library, UnparsedNames::default());
         ItfTypes::of(&resolved.value, &problem.sources)
@@ -259,8 +275,17 @@ fn predicates(module: &Module, spec: &SafetySpec, names: &[String]) -> Result<Ve
     Ok(if names.is_empty() { default_predicates(module, spec) } else { all })
 }
 
+/// The state function of `--cell`.
+fn cell<'m>(module: &'m Module, name: &str) -> Result<&'m Expr> {
+    let body = operator(module, name).ok().map(|it| &it.body);
+    body.filter(|it| Reads::new(module).of(it, Time::Next).is_empty())
+        .ok_or_else(|| anyhow!("`--cell {name}`: no state function without parameters has this name"))
+}
+
 fn symmetry(args: &ModelCheck, task: SearchTask<'_>, spec: &SafetySpec) -> Symmetry {
-    if args.no_symmetry || args.walks.is_some() || args.unroll.is_some() {
+    // A file of states is to have all, since the user has asked for no symmetry.
+    let writes_states = args.dump.is_some() || args.dot.is_some();
+    if args.no_symmetry || args.walks.is_some() || args.unroll.is_some() || writes_states {
         return Symmetry::none();
     }
     let actions = spec.next.iter().map(|(action, _)| action);

@@ -3,6 +3,7 @@
 //! Sound: of a proof, only the unsat core is kept. The obligation is proved again from those hypotheses, and that query
 //! is in the solver's cache whichever other conjuncts have changed. A failure is kept for exactly the same hypotheses.
 
+use crate::solving::Techniques;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -65,7 +66,7 @@ fn entry_name(problem: &Problem, solving: &Solving<'_>) -> String {
     format!(
         "steps {} {} {} {:?}",
         solver::canonical::solver_build(),
-        problem.identity(solving.is_strict),
+        problem.identity(!solving.has(Techniques::ASSUMPTIONS)),
         solving.build,
         (solving.rlimit, solving.limits)
     )

@@ -10,8 +10,8 @@ use lang::sort::{RecordId, Sort};
 use lang::source::Span;
 use lang::typed::{self, BuiltinSet, ConstantId, ExprKind as T, TemporalOp, Time};
 
-use super::Converter;
 use super::convert::field_name;
+use super::{Converter, Extras};
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::Constant;
 use crate::search::SearchTask;
@@ -31,7 +31,7 @@ struct Eraser<'a> {
 /// fails.
 pub(super) fn erase(
     task: SearchTask<'_>,
-    step_formulas: &[typed::Expr],
+    Extras { step_formulas, cell }: Extras<'_>,
     symmetry: &Symmetry,
     converter: &Converter<'_>,
 ) -> (resolved::Module, checker::Task) {
@@ -99,6 +99,7 @@ pub(super) fn erase(
             .iter()
             .map(|it| Named { name: String::new(), formula: eraser.expr(it) })
             .collect(),
+        cell: cell.map(|it| eraser.expr(it)),
         constants: typed.constants.iter().zip(&task.instance.constants).filter_map(constant).collect(),
         symmetry: (symmetry.permutations().len() > 1)
             .then(|| eraser.value(&Value::set(permutations), init.span)),

@@ -9,15 +9,15 @@ use indexmap::{IndexMap, IndexSet};
 use lang::ids::{Id, IdVec};
 use lang::typed::{Expr, VariableId};
 
-use super::{Converter, compile_with_steps};
-use crate::dice::Dice;
+use super::{Converter, Extras, compile};
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::hash::FastHash;
-use crate::search::SearchTask;
 use crate::search::symmetry::Symmetry;
+use crate::search::{SearchTask, Trace};
 use crate::show::Names;
 use crate::successors::{ActionId, Stepper, SuccessorError};
 use crate::value::{State, Value};
+use sampling::Dice;
 
 /// The values of compiled code are discarded when they take this much memory. Their conversions take several
 /// times as much, and inference has a generator for each instance.
@@ -51,20 +51,31 @@ enum Formula {
 }
 
 impl<'m> Generator<'m> {
-    /// Compiles a task. The symmetry affects fingerprints only.
-    pub fn new(task: SearchTask<'m>, symmetry: &Symmetry) -> Self {
-        Self::with_step_formulas(task, &[], symmetry)
+    /// Compiles a task.
+    pub fn new(task: SearchTask<'m>) -> Self {
+        Self::with_step_formulas(task, &[])
+    }
+
+    /// Compiles a task, with a symmetry for its fingerprints.
+    pub fn with_symmetry(task: SearchTask<'m>, symmetry: &Symmetry) -> Self {
+        Self::compile(task, &[], symmetry)
     }
 
     /// Compiles a task, and formulas for [`Self::step_truth`].
-    pub fn with_step_formulas(task: SearchTask<'m>, formulas: &[Expr], symmetry: &Symmetry) -> Self {
+    pub fn with_step_formulas(task: SearchTask<'m>, formulas: &[Expr]) -> Self {
+        Self::compile(task, formulas, &Symmetry::none())
+    }
+
+    fn compile(task: SearchTask<'m>, formulas: &[Expr], symmetry: &Symmetry) -> Self {
         let converter = Converter::new(Names::new(task.steps.module(), task.instance));
-        let model = Arc::new(compile_with_steps(task, formulas, symmetry, &converter));
+        let model =
+            Arc::new(compile(task, Extras { step_formulas: formulas, cell: None }, symmetry, &converter));
         Self::with(task, converter, model)
     }
 
     /// Another generator with the same compiled code.
-    pub(crate) fn fork(&self) -> Self {
+    #[must_use]
+    pub fn fork(&self) -> Self {
         Self::with(
             self.task,
             Converter::new(self.converter.names().clone()),
@@ -95,6 +106,11 @@ impl<'m> Generator<'m> {
     /// The task.
     pub fn task(&self) -> SearchTask<'m> {
         self.task
+    }
+
+    /// The trace through some states, if they are a behavior.
+    pub fn trace(&self, states: Vec<State>) -> Option<Trace> {
+        Trace::from_states(&Stepper::new(self.task.steps, self.task.instance), states)
     }
 
     /// How many calls needed the interpreter.
@@ -128,7 +144,7 @@ impl<'m> Generator<'m> {
 
     /// A step that changes the state, or an initial state: of the first `limit` in a random order, the first
     /// with the least penalty.
-    pub(crate) fn pick(
+    pub(crate) fn random_step(
         &mut self,
         from: Option<&State>,
         dice: &Dice,
@@ -168,7 +184,7 @@ impl<'m> Generator<'m> {
     }
 
     /// The end of a random step of an action, if compiled code finds one.
-    pub(crate) fn step_of(&mut self, from: &State, action: ActionId, dice: &Dice) -> Option<State> {
+    pub(crate) fn random_step_of(&mut self, from: &State, action: ActionId, dice: &Dice) -> Option<State> {
         let compiled: Vec<usize> = (0..self.actions.len()).filter(|at| self.actions[*at] == action).collect();
         let (handles, order) =
             (self.import(from), Order::OfAction { seed: dice.roll(), action: *dice.pick(&compiled)? });
@@ -244,7 +260,7 @@ impl<'m> Generator<'m> {
 
     /// The position of the first predicate that is false in a state, with infinite sets read as the
     /// instance's integers.
-    pub(crate) fn false_predicate(&mut self, state: &State, is_over: &dyn Fn() -> bool) -> Option<usize> {
+    pub fn false_predicate(&mut self, state: &State, is_over: &dyn Fn() -> bool) -> Option<usize> {
         let (SearchTask { steps, instance, predicates }, handles) = (self.task, self.import(state));
         let evaluator = Evaluator::new(steps.module(), instance, Bounds::Bounded).until(is_over);
         (0..predicates.len()).find(|position| {

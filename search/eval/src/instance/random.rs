@@ -6,7 +6,7 @@ use lang::typed::{Expr, ExprKind, Module};
 
 use super::enumerate::all_expressions;
 use super::{Instance, Sizes, instances_until};
-use crate::dice::Dice;
+use sampling::Dice;
 
 /// The distribution of the sizes of constant sets.
 const SET_SIZES: [u32; 6] = [1, 2, 2, 3, 3, 4];

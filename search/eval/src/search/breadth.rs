@@ -1,10 +1,11 @@
 //! Breadth-first search by the compiled model checker, with the result in typed form.
 
 use checker::Outcome;
+use std::convert::Infallible;
 
 use super::symmetry::Symmetry;
 use super::{Limits, SearchEnd, SearchResult, SearchTask, Trace};
-use crate::compiled::{self, CompiledSearch, Converter};
+use crate::compiled::{self, CompiledSearch, Converter, Extras};
 use crate::evaluate::{Stuck, StuckReason};
 use crate::show::Names;
 use crate::successors::Stepper;
@@ -32,8 +33,11 @@ pub fn search(
         stop: limits.stop,
         ..checker::Options::default()
     };
-    let CompiledSearch { report, undecided: unsettled, error: trouble, .. } =
-        compiled::search(task, symmetry, &converter, options);
+    let check = |model: &checker::Model, options: checker::Options<'_>| {
+        Ok::<_, Infallible>(checker::check(model, &options))
+    };
+    let Ok(CompiledSearch { report, undecided: unsettled, error: trouble, .. }) =
+        compiled::search(task, Extras::default(), symmetry, &converter, options, &check);
     let stepper = Stepper::new(task.steps, task.instance);
     let typed = |trace: &checker::Trace| Trace::from_states(&stepper, converter.typed_states(trace)?);
     let failed = |span, trace| SearchEnd::Failed {

@@ -8,9 +8,9 @@
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, LocalId, Time};
 
-use crate::dice::Dice;
 use crate::evaluate::{Evaluator, Moment};
 use crate::value::{InfiniteSet, Value};
+use sampling::Dice;
 
 /// The exclusive upper bound on the size of drawn sequences and subsets.
 const MAX_ITEMS: usize = 4;

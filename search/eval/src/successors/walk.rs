@@ -21,12 +21,12 @@ use lang::typed::{Expr, ExprKind, LocalId, Time, VariableId};
 use super::draw::ValueDrawer;
 use super::plan::{ActionId, Plan, Range, Term};
 use super::{SpecPlan, SuccessorError, Transition};
-use crate::dice::Dice;
 use crate::env::Env;
 use crate::evaluate::{Bounds, Evaluator, MORE_STACK, Moment, RED_ZONE, Stuck, StuckReason};
 use crate::instance::Instance;
 use crate::instance::MAX_SEARCHED_INTEGERS;
 use crate::value::{InfiniteSet, State, Value};
+use sampling::Dice;
 
 /// The maximum number of integers enumerated.
 const MAX_INTEGERS: i64 = 1 << 16;

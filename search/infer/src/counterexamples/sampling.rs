@@ -10,16 +10,16 @@ use std::time::Duration;
 
 use budget::Budget;
 use eval::compiled::Generator;
-use eval::dice::Dice;
 use eval::evaluate::{Bounds, Evaluator, Moment, StuckReason};
 use eval::search::SearchTask;
-use eval::search::symmetry::Symmetry;
+use eval::space::Uninterned;
 use eval::successors::{ActionId, Reads, SuccessorError};
 use eval::value::{State, Value};
 use indexmap::IndexMap;
+use lang::ids::Id;
 use lang::typed::{Time, VariableId};
+use sampling::{Dice, Mutator, without_one_member};
 
-use super::mutation::{Mutator, smaller_states};
 use super::{Claims, Goal, Path, Query};
 use crate::expr::variable_mask;
 use crate::pool::Pool;
@@ -38,6 +38,8 @@ const MAX_WORK_PER_STATE: Duration = Duration::from_micros(200);
 const INTERPRETER_COST: usize = 5;
 /// The number of sampled states that supply the values for mutations.
 const N_OBSERVED: usize = 300;
+/// The number of attempts at a mutation that changes something.
+const N_ATTEMPTS: usize = 8;
 /// The number of mutants that are kept for further mutation.
 const MAX_MUTANTS: usize = 200;
 /// The number of variations of a counterexample, and the number of small mutations tried for each.
@@ -63,7 +65,9 @@ pub(crate) struct Sampler<'a> {
 struct Walker<'a> {
     generator: Generator<'a>,
     evaluator: Evaluator<'a>,
-    mutator: Mutator,
+    mutator: Option<Mutator<Uninterned>>,
+    /// The positions of the variables, each as often as it is worth changing.
+    weighted: Vec<usize>,
     /// The number of reachable states when the mutator was built.
     n_sampled: usize,
     /// Unreachable states that satisfied an earlier query.
@@ -170,8 +174,8 @@ impl<'a> Sampler<'a> {
             let (mut state, mut variables) = (start.clone(), start.ids());
             for _ in 0..start.len() + MUTATIONS_PER_VARIATION {
                 let mutant = match variables.next() {
-                    Some(variable) => trial.walker.mutator.replace(&state, variable, trial.dice),
-                    None => trial.walker.mutator.mutate(&state, trial.dice),
+                    Some(variable) => trial.walker.replaced(&state, variable),
+                    None => trial.walker.changed(&state, trial.dice),
                 };
                 state = mutant.filter(|it| !trial.pool.is_over() && trial.fails(it, action)).unwrap_or(state);
             }
@@ -223,7 +227,7 @@ impl<'a> Sampler<'a> {
         let (state, action) = trial.failure(path)?;
         let matters = |variable: &VariableId| {
             (0..MUTATIONS_PER_VARIATION).any(|_| {
-                let mutant = trial.walker.mutator.replace(&state, *variable, trial.dice);
+                let mutant = trial.walker.replaced(&state, *variable);
                 mutant.is_some_and(|it| !trial.fails(&it, action))
             })
         };
@@ -241,18 +245,23 @@ impl<'a> Sampler<'a> {
             let instance = pool.instance(instance);
             let task = SearchTask { predicates: claims.bounded, ..explorer.sampling_task(instance) };
             Walker {
-                generator: Generator::with_step_formulas(task, &explorer.bounded.of_steps, &Symmetry::none()),
+                generator: Generator::with_step_formulas(task, &explorer.bounded.of_steps),
                 evaluator: Evaluator::new(explorer.module, instance, Bounds::Bounded),
-                mutator: Mutator::default(),
+                mutator: None,
+                weighted: Vec::new(),
                 n_sampled: 0,
                 mutants: Vec::new(),
             }
         });
         if walker.n_sampled != pool.n_reached(instance) {
             walker.n_sampled = pool.n_reached(instance);
-            let states: Vec<&State> =
-                (0..N_OBSERVED).filter_map(|_| pool.sample(instance, &self.dice)).collect();
-            walker.mutator = Mutator::new(&states, &self.dice);
+            let states = (0..N_OBSERVED).filter_map(|_| pool.sample(instance, &self.dice));
+            walker.mutator =
+                Mutator::new(&Uninterned, states.map(|it| it.iter().cloned().collect()).collect());
+            if let Some(mutator) = &mut walker.mutator {
+                mutator.seed(self.dice.roll());
+                walker.weighted = mutator.weighted_variables();
+            }
         }
         Trial {
             query,
@@ -268,13 +277,47 @@ impl<'a> Sampler<'a> {
     }
 }
 
+impl Walker<'_> {
+    /// Changes one part of a state.
+    fn changed(&self, state: &State, dice: &Dice) -> Option<State> {
+        let mutator = self.mutator.as_ref()?;
+        (0..N_ATTEMPTS).find_map(|_| {
+            let variable = VariableId::from_index(*dice.pick(&self.weighted)?);
+            with_value(state, variable, mutator.changed(&mut Uninterned, variable.index(), &state[variable]))
+        })
+    }
+
+    /// Gives a variable the value that it has in another state, unless that is the same.
+    fn replaced(&self, state: &State, variable: VariableId) -> Option<State> {
+        with_value(state, variable, self.mutator.as_ref()?.value_of(variable.index()))
+    }
+}
+
+/// The states that lack one element of a set, at any depth.
+fn smaller_states(state: &State) -> impl Iterator<Item = State> {
+    state.ids().flat_map(move |variable| {
+        without_one_member(&state[variable]).into_iter().filter_map(move |it| with_value(state, variable, it))
+    })
+}
+
+/// The state with another value of a variable; `None` if that is its own.
+fn with_value(state: &State, variable: VariableId, value: Value) -> Option<State> {
+    (state[variable] != value).then(|| {
+        let mut changed = state.clone();
+        Arc::make_mut(&mut changed)[variable] = value;
+        changed
+    })
+}
+
 impl Trial<'_, '_> {
     /// Applies a few mutations to a reachable state or to an earlier mutant.
     fn mutant(&self) -> Option<State> {
         let Self { walker, dice, .. } = self;
         let earlier = dice.pick(&walker.mutants).filter(|_| dice.below(3) == 0);
-        let start = earlier.or_else(|| self.pool.sample(self.instance, dice))?.clone();
-        (0..*dice.pick(&[1, 1, 1, 2, 2, 3])?).try_fold(start, |state, _| walker.mutator.mutate(&state, dice))
+        let start = earlier.or_else(|| self.pool.sample(self.instance, dice))?;
+        let (mutator, values) = (walker.mutator.as_ref()?, start.iter().as_slice());
+        let mut mutants = (0..N_ATTEMPTS).map(|_| mutator.mutant(&mut Uninterned, values, &walker.weighted));
+        Some(Arc::new(mutants.find(|it| it != values)?.into_iter().collect()))
     }
 
     fn keep(&mut self, state: &State) {

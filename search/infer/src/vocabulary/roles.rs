@@ -6,6 +6,7 @@
 //!
 //! Invariant: each part (element, field, argument or result) of a role has a single role.
 
+use petgraph::unionfind::UnionFind;
 use std::collections::BTreeMap;
 
 use lang::ids::{Id, IdVec, define_id};
@@ -28,21 +29,19 @@ pub(crate) enum Part {
 /// The union-find structure of roles.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Roles {
-    parents: IdVec<Role, Role>,
+    classes: UnionFind<usize>,
     parts: IdVec<Role, BTreeMap<Part, Role>>,
 }
 
 impl Roles {
     pub(crate) fn fresh(&mut self) -> Role {
-        self.parents.push(self.parts.push(BTreeMap::new()))
+        self.classes.new_set();
+        self.parts.push(BTreeMap::new())
     }
 
-    /// The representative of a role's class, which is its oldest member.
-    pub(crate) fn root(&self, mut role: Role) -> Role {
-        while self.parents[role] != role {
-            role = self.parents[role];
-        }
-        role
+    /// The representative of a role's class.
+    pub(crate) fn root(&self, role: Role) -> Role {
+        Role::from_index(self.classes.find(role.index()))
     }
 
     pub(crate) fn part(&mut self, whole: Role, part: Part) -> Role {
@@ -77,16 +76,15 @@ impl Roles {
 
     pub(crate) fn unify(&mut self, one: Role, other: Role) -> Role {
         let (one, other) = (self.root(one), self.root(other));
-        let (older, younger) = (one.min(other), one.max(other));
-        if older != younger {
-            self.parents[younger] = older;
-            for (part, role) in std::mem::take(&mut self.parts[younger]) {
-                let whole = self.root(older);
+        if self.classes.union(one.min(other).index(), one.max(other).index()) {
+            let merged = if self.root(one) == one { other } else { one };
+            for (part, role) in std::mem::take(&mut self.parts[merged]) {
+                let whole = self.root(one);
                 let part_role = *self.parts[whole].entry(part).or_insert(role);
                 self.unify(part_role, role);
             }
         }
-        older
+        self.root(one)
     }
 }
 

@@ -1,12 +1,13 @@
 //! Searches for violations far from the initial states. No single method finds every bug, so three alternate in
 //! rounds of increasing length: walks on random instances, bounded model checking, and novelty-guided walks.
 
+use eval::compiled::Generator;
+use sampling::Swarm;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use budget::Budget;
 use eval::instance::{Instance, N_FRESH_IDS, instance_with_fresh_ids, random_instance};
-use eval::search::Swarm;
 use eval::successors::formulas;
 
 use super::{Method, Violation, ViolationSearch};
@@ -51,7 +52,7 @@ impl ViolationSearch<'_> {
             |it: &Instance| Instance { integers: *it.integers.start()..=it.integers.end() + 1, ..it.clone() };
         let walked = [small, typical.cloned(), typical.map(one_more)];
         let mut swarms: Vec<_> =
-            walked.iter().flatten().map(|it| Swarm::with_novelty(self.task(it), 0)).collect();
+            walked.iter().flatten().map(|it| Swarm::with_novelty(Generator::new(self.task(it)), 0)).collect();
 
         let scopes = SIZES.iter().map(InstanceScope::Size).chain(typical.map(InstanceScope::Instance));
         let mut unrollings: Vec<_> = scopes.map(|scope| (scope, 0..=MAX_DEPTH)).collect();
@@ -88,7 +89,7 @@ impl ViolationSearch<'_> {
         let instance = random_instance(module, seed, &|| self.is_over(budget));
         let instance = instance.filter(|it| it.has_distinct_model_values(module))?;
         self.past_undefined(&instance, |it| {
-            self.walk(&mut Swarm::new(self.task(it), seed), MAX_STATES, budget)
+            self.walk(&mut Swarm::new(Generator::new(self.task(it)), seed), MAX_STATES, budget)
         })
         .ok()
     }

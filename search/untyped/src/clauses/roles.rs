@@ -1,6 +1,7 @@
 //! Finds the variables, fields and constants whose values a specification compares or copies to each other. Only terms
 //! of one such role are related in a clause. A set or a function has the role of its members or values.
 
+use petgraph::unionfind::UnionFind;
 use std::collections::BTreeMap;
 
 use indexmap::IndexMap;
@@ -18,7 +19,7 @@ pub(crate) enum Label {
 #[derive(Default)]
 pub(crate) struct Roles {
     labels: BTreeMap<Label, usize>,
-    parents: Vec<usize>,
+    classes: UnionFind<usize>,
     /// The role of the keys of the functions with a role.
     keys: BTreeMap<usize, usize>,
 }
@@ -41,23 +42,15 @@ impl Roles {
     }
 
     pub(super) fn of(&self, label: &Label) -> Option<usize> {
-        self.labels.get(label).map(|it| self.find(*it))
+        self.labels.get(label).map(|it| self.classes.find(*it))
     }
 
     pub(super) fn of_keys(&self, role: Option<usize>) -> Option<usize> {
-        self.keys.get(&role?).map(|it| self.find(*it))
-    }
-
-    fn find(&self, mut role: usize) -> usize {
-        while self.parents[role] != role {
-            role = self.parents[role];
-        }
-        role
+        self.keys.get(&role?).map(|it| self.classes.find(*it))
     }
 
     fn fresh(&mut self) -> usize {
-        self.parents.push(self.parents.len());
-        self.parents.len() - 1
+        self.classes.new_set()
     }
 
     fn labeled(&mut self, label: Label) -> usize {
@@ -66,14 +59,15 @@ impl Roles {
     }
 
     fn key_role(&mut self, role: Option<usize>) -> Option<usize> {
-        let (role, fresh) = (self.find(role?), self.fresh());
+        let (role, fresh) = (self.classes.find(role?), self.fresh());
         Some(*self.keys.entry(role).or_insert(fresh))
     }
 
     fn unite(&mut self, roles: impl IntoIterator<Item = Option<usize>>) -> Option<usize> {
         roles.into_iter().flatten().reduce(|a, b| {
-            let (kept, merged) = (self.find(a).min(self.find(b)), self.find(a).max(self.find(b)));
-            self.parents[merged] = kept;
+            let (a, b) = (self.classes.find(a), self.classes.find(b));
+            self.classes.union(a, b);
+            let (kept, merged) = if self.classes.find(a) == a { (a, b) } else { (b, a) };
             if kept != merged
                 && let Some(keys) = self.keys.remove(&merged)
             {

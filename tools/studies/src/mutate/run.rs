@@ -11,6 +11,7 @@ mod spec;
 mod table;
 mod watch;
 
+use sorted_prover::solving::Techniques;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -162,8 +163,7 @@ pub fn prepare_target(
     let solving = Solving {
         resources: Resources { backends: &record, ..options.solving.resources },
         search: None,
-        may_redecompose: false,
-        may_retry: false,
+        techniques: options.solving.techniques - Techniques::DERIVATIONS - Techniques::RETRIES,
         ..options.solving
     };
     let prove = |stored: &StoredProof, solving: &Solving<'_>| {
@@ -171,7 +171,7 @@ pub fn prepare_target(
         driver::prove(request, &Selection::default(), solving)
     };
 
-    let mut run = prove(&inputs.stored, &solving.sorted_only())?;
+    let mut run = prove(&inputs.stored, &solving.without(Techniques::KERNEL))?;
     if run.has_open_theorem() {
         // The mutants get the proof that a search finds for the spec, but no search of their own.
         // `--rlimit` is the budget of a mutant, and would turn the kernel's search off.
@@ -179,7 +179,10 @@ pub fn prepare_target(
         let searched = driver::prove_for_study(problem.afresh(), &Selection::default(), &unlimited)?;
         inputs.uses_kernel = !searched.untyped_theorems().is_empty();
         inputs.stored = searched.proof.map_or_default(|proof| proof.stored);
-        run = prove(&inputs.stored, &if inputs.uses_kernel { solving } else { solving.sorted_only() })?;
+        run = prove(
+            &inputs.stored,
+            &if inputs.uses_kernel { solving } else { solving.without(Techniques::KERNEL) },
+        )?;
     }
 
     let mut subject = MutationTarget { run, mutants: Vec::new(), n_ill_formed: 0, n_duplicates: 0, inputs };
@@ -284,10 +287,8 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
             on_event: &observe_event,
             ..options.solving.resources
         },
-        may_prove_untyped: inputs.uses_kernel,
-        may_redecompose: false,
-        may_retry: false,
-        ..options.solving
+        techniques: options.solving.techniques - Techniques::DERIVATIONS - Techniques::RETRIES,
+        ..if inputs.uses_kernel { options.solving } else { options.solving.without(Techniques::KERNEL) }
     };
     let request = Request { stored: Some(inputs.stored.clone()), ..decomposed.into() };
     let run = match driver::prove_without_witnesses(request, &Selection::default(), &solving) {

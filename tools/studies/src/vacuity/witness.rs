@@ -9,14 +9,14 @@
 //! So the formula is satisfiable, and the witness cannot suppress a correct finding. A state found by
 //! `refute` shows that the suspicion cannot be proved. Failure to find a witness means nothing.
 
+use sampling::Swarm;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::samples::{Samples, Size, most_typical};
-use eval::search::symmetry::Symmetry;
-use eval::search::{SearchTask, Swarm};
+use eval::search::SearchTask;
 use eval::specification;
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, Fact, FactKind};
@@ -89,10 +89,10 @@ fn mark_witnessed(
     is_witnessed: &mut [bool],
     is_stopped: &dyn Fn() -> bool,
 ) {
-    let mut swarm = Swarm::new(task, 0);
+    let mut swarm = Swarm::new(Generator::new(task), 0);
     swarm.grow(N_STATES, is_stopped);
 
-    let mut generator = Generator::new(task, &Symmetry::none());
+    let mut generator = Generator::new(task);
     let evaluator = Evaluator::new(task.steps.module(), task.instance, Bounds::Strict);
     for state in swarm.states() {
         if !is_witnessed.contains(&false) || is_stopped() {

@@ -102,7 +102,7 @@ impl Search<'_, '_> {
     /// Searches for counterexamples to such a theorem.
     #[expect(clippy::unnecessary_wraps, reason = "every task has this signature")]
     pub(in crate::search) fn refute_as_written(&mut self, goal: GoalId, _: Duration) -> Result<()> {
-        if !self.prover.has_kernel_proof(goal) && !self.prover.settings.stops_at_failure {
+        if !self.prover.has_kernel_proof(goal) {
             self.prover.refute_goal(goal, SearchEffort::Moderate);
         }
         Ok(())

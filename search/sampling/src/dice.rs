@@ -30,7 +30,8 @@ impl Dice {
         items.get(self.below(items.len()))
     }
 
-    pub(crate) fn shuffle<T>(&self, items: &mut [T]) {
+    /// Puts some items in a random order.
+    pub fn shuffle<T>(&self, items: &mut [T]) {
         for last in (1..items.len()).rev() {
             items.swap(last, self.below(last + 1));
         }

@@ -9,18 +9,12 @@
 //! seed.
 
 use indexmap::IndexMap;
-use lang::ids::Id;
+use rustc_hash::FxBuildHasher;
 
-use super::novelty::Novelty;
-use super::symmetry::Symmetry;
-use super::{SearchTask, Trace};
-use crate::compiled::Generator;
-use crate::dice::Dice;
-use crate::hash::FastHash;
-use crate::successors::{ActionId, Stepper, SuccessorError};
-use crate::value::State;
+use crate::novelty::Novelty;
+use crate::{Dice, Space};
 
-/// The maximum number of steps in a walk, and the maximum distance from a start state.
+/// The default of [`Swarm::walk_length`], and the maximum distance from a start state, unless a walk is longer.
 const WALK_LENGTH: usize = 40;
 const MAX_DEPTH: usize = 80;
 /// The maximum number of steps in a novelty-guided walk.
@@ -47,85 +41,81 @@ struct Origin {
     parent: Option<usize>,
     depth: usize,
     /// The action of the last step, if a walk has taken it.
-    action: Option<ActionId>,
+    action: Option<usize>,
 }
 
 /// A set of random walks, with the states that they have visited.
 #[derive(Debug)]
-pub struct Swarm<'m> {
-    generator: Generator<'m>,
-    states: IndexMap<State, Origin, FastHash>,
+pub struct Swarm<S: Space> {
+    /// The space in which they walk.
+    pub space: S,
+    states: IndexMap<S::State, Origin, FxBuildHasher>,
     /// For each action taken, the indices of the new states that it produced.
     states_by_action: IndexMap<usize, Vec<usize>>,
     /// If walks are scripted, the shortest known sequence of actions from a start state that ends with each action.
-    scripts: Option<IndexMap<ActionId, Vec<ActionId>>>,
+    scripts: Option<IndexMap<usize, Vec<usize>>>,
     /// The start state of the walks, if they do not start in initial states.
-    start: Option<State>,
+    start: Option<S::State>,
     /// The novelty counts, if walks are guided by them.
     novelty: Option<Novelty>,
     dice: Dice,
     n_fruitless: usize,
     /// The number of leading states whose successors are all known.
     n_expanded: usize,
+    /// The most steps of a walk.
+    pub walk_length: usize,
+    /// The most steps that are computed for each that is taken. With one, no action is avoided.
+    pub max_offers: usize,
     /// The number of consecutive walks without a new state after which the search ends.
     pub max_fruitless: usize,
     /// The evaluation error that last ended a walk, if any.
-    pub error: Option<SuccessorError>,
+    pub error: Option<S::Error>,
 }
 
-impl<'m> Swarm<'m> {
+impl<S: Space> Swarm<S> {
     /// Creates a swarm whose walks start in initial states.
-    pub fn new(task: SearchTask<'m>, seed: u64) -> Self {
-        Self::with(Generator::new(task, &Symmetry::none()), None, seed)
-    }
-
-    /// Creates a swarm of short walks that continue from states with rare features, to search for a
-    /// violation.
-    pub fn with_novelty(task: SearchTask<'m>, seed: u64) -> Self {
-        Self { novelty: Some(Novelty::default()), ..Self::new(task, seed) }
-    }
-
-    /// The same, but most walks follow *scripts*: they repeat the actions that have led to some action. A violation often
-    /// takes a few whole operations of the protocol, each of which a random walk seldom completes.
-    pub fn with_scripts(task: SearchTask<'m>, seed: u64) -> Self {
-        Self { scripts: Some(IndexMap::new()), ..Self::with_novelty(task, seed) }
-    }
-
-    /// Creates a swarm for the same task whose walks start in `start`.
-    #[must_use]
-    pub fn restarted(&self, start: State, seed: u64) -> Self {
-        Self::with(self.generator.fork(), Some(start), seed)
-    }
-
-    fn with(generator: Generator<'m>, start: Option<State>, seed: u64) -> Self {
-        let (states, after) = Default::default();
+    pub fn new(space: S, seed: u64) -> Self {
         Self {
-            generator,
-            states,
-            states_by_action: after,
+            space,
+            states: IndexMap::default(),
+            states_by_action: IndexMap::new(),
             scripts: None,
-            start,
+            start: None,
             novelty: None,
             dice: Dice::new(seed),
             n_fruitless: 0,
             n_expanded: 0,
+            walk_length: WALK_LENGTH,
+            max_offers: MAX_OFFERS,
             max_fruitless: MAX_FRUITLESS_WALKS,
             error: None,
         }
     }
 
-    /// The task.
-    pub fn task(&self) -> SearchTask<'m> {
-        self.generator.task()
+    /// Creates a swarm of short walks that continue from states with rare features, to search for a
+    /// violation.
+    pub fn with_novelty(space: S, seed: u64) -> Self {
+        Self { novelty: Some(Novelty::default()), walk_length: SHORT_WALK_LENGTH, ..Self::new(space, seed) }
     }
 
-    /// The first predicate of the task that is false in the state at this position.
-    pub fn false_predicate(&mut self, position: usize, is_over: &dyn Fn() -> bool) -> Option<usize> {
-        self.generator.false_predicate(&self.states.keys()[position], is_over)
+    /// The same, but most walks follow *scripts*: they repeat the actions that have led to some action. A violation often
+    /// takes a few whole operations of the protocol, each of which a random walk seldom completes.
+    pub fn with_scripts(space: S, seed: u64) -> Self {
+        Self { scripts: Some(IndexMap::new()), ..Self::with_novelty(space, seed) }
+    }
+
+    /// Creates a swarm whose walks start in a given state.
+    pub fn starting_in(space: S, start: S::State, seed: u64) -> Self {
+        Self { start: Some(start), ..Self::new(space, seed) }
+    }
+
+    /// Has the space examine the state at a position.
+    pub fn examine<T>(&mut self, position: usize, work: impl FnOnce(&mut S, &S::State) -> T) -> T {
+        work(&mut self.space, &self.states.keys()[position])
     }
 
     /// The visited states, in order of discovery.
-    pub fn states(&self) -> impl ExactSizeIterator<Item = &State> {
+    pub fn states(&self) -> impl ExactSizeIterator<Item = &S::State> {
         self.states.keys()
     }
 
@@ -170,11 +160,11 @@ impl<'m> Swarm<'m> {
             let parent = self.n_expanded;
             let origin = Origin { parent: Some(parent), depth: self.states[parent].depth + 1, action: None };
             self.n_expanded += 1;
-            if origin.depth > MAX_DEPTH {
+            if !self.may_continue(parent) {
                 continue;
             }
 
-            match self.generator.successors(Some(&self.states.keys()[parent]), is_over) {
+            match self.space.successors(Some(&self.states.keys()[parent]), is_over) {
                 Ok(successors) => {
                     for state in successors {
                         self.record_state(state, origin);
@@ -185,20 +175,30 @@ impl<'m> Swarm<'m> {
         }
     }
 
-    /// The trace to the state at this position.
-    pub fn trace(&self, position: usize) -> Option<Trace> {
-        let positions = std::iter::successors(Some(position), |at| self.states[*at].parent);
-        let mut states: Vec<State> = positions.map(|at| self.states.keys()[at].clone()).collect();
+    /// The states from a start state to the one at this position.
+    pub fn path_to(&self, position: usize) -> Vec<S::State> {
+        let positions = std::iter::successors(Some(position), |at| self.parent(*at));
+        let mut states: Vec<S::State> = positions.map(|at| self.states.keys()[at].clone()).collect();
         states.reverse();
-        Trace::from_states(&Stepper::new(self.task().steps, self.task().instance), states)
+        states
     }
 
-    /// The parent of the state at this position; `None` for a start state.
-    pub fn parent_state(&self, position: usize) -> Option<&State> {
-        Some(self.states.get_index(self.states[position].parent?)?.0)
+    /// The position of the parent of the state at this position; `None` for a start state.
+    pub fn parent(&self, position: usize) -> Option<usize> {
+        self.states[position].parent
     }
 
-    fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), SuccessorError> {
+    /// The state at a position.
+    pub fn state(&self, position: usize) -> &S::State {
+        self.states.get_index(position).expect("a position is that of a state").0
+    }
+
+    /// Whether a walk may take a step from the state at this position.
+    fn may_continue(&mut self, position: usize) -> bool {
+        self.states[position].depth < MAX_DEPTH.max(self.walk_length) && self.examine(position, S::is_within)
+    }
+
+    fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), S::Error> {
         let Some(mut at) = self.start(is_over)? else { return Ok(()) };
         if self.scripts.as_ref().is_some_and(|it| !it.is_empty()) && self.dice.below(FREE_WALK_PERIOD) != 0 {
             while let Some(parent) = self.states[at].parent {
@@ -210,12 +210,11 @@ impl<'m> Swarm<'m> {
             return Ok(());
         }
 
-        let actions = self.task().steps.actions.iter();
+        let actions = 0..self.space.n_actions();
         let rejection_weights: Vec<usize> =
             actions.map(|_| REJECTION_WEIGHTS[self.dice.below(REJECTION_WEIGHTS.len())]).collect();
-        for _ in 0..if self.novelty.is_some() { SHORT_WALK_LENGTH } else { WALK_LENGTH } {
-            let depth = self.states[at].depth + 1;
-            if depth > MAX_DEPTH || is_over() {
+        for _ in 0..self.walk_length {
+            if !self.may_continue(at) || is_over() {
                 break;
             }
             let Some((action, state)) = self.step(at, &rejection_weights, is_over)? else { break };
@@ -235,22 +234,22 @@ impl<'m> Swarm<'m> {
             script.remove(self.dice.below(script.len()));
         }
 
-        let mut step = |from: usize, action: &ActionId| {
-            let state = self.generator.step_of(&self.states.keys()[from], *action, &self.dice)?;
-            (self.states[from].depth < MAX_DEPTH && !is_over())
-                .then(|| self.record_step(from, *action, state))
+        let mut step = |from: usize, action: &usize| {
+            let state = self.space.step_of(&self.states.keys()[from], *action, &self.dice)?;
+            (self.may_continue(from) && !is_over()).then(|| self.record_step(from, *action, state))
         };
         (0..TRIES_PER_SCRIPT).find_map(|_| script.iter().try_fold(at, &mut step)).unwrap_or(at)
     }
 
     /// Records a step from the state at a position, and returns that of its end.
-    fn record_step(&mut self, from: usize, action: ActionId, state: State) -> usize {
+    fn record_step(&mut self, from: usize, action: usize, state: S::State) -> usize {
         let (n_before, depth) = (self.states.len(), self.states[from].depth + 1);
         let at = self.record_state(state, Origin { parent: Some(from), depth, action: Some(action) });
-        if at == n_before {
-            self.states_by_action.entry(action.index()).or_default().push(at);
+        if at == n_before && self.examine(at, S::is_within) {
+            self.states_by_action.entry(action).or_default().push(at);
             if let Some(novelty) = &mut self.novelty {
-                novelty.record_step(&self.states.keys()[from], &self.states.keys()[at], at, depth);
+                let [old, all] = [from, at].map(|it| self.space.facts(&self.states.keys()[it]));
+                novelty.record_step(&old, &all, at, depth);
             }
         }
 
@@ -258,7 +257,7 @@ impl<'m> Swarm<'m> {
             && scripts.get(&action).is_none_or(|known| depth < known.len())
         {
             let earlier = std::iter::successors(Some(from), |it| self.states[*it].parent);
-            let mut script: Vec<ActionId> =
+            let mut script: Vec<usize> =
                 [action].into_iter().chain(earlier.filter_map(|it| self.states[it].action)).collect();
             script.reverse();
             scripts.insert(action, script);
@@ -268,7 +267,7 @@ impl<'m> Swarm<'m> {
 
     /// Picks the start of a walk. Half of the walks continue from a state produced by a uniformly chosen
     /// action, which favors rare actions.
-    fn start(&mut self, is_over: &dyn Fn() -> bool) -> Result<Option<usize>, SuccessorError> {
+    fn start(&mut self, is_over: &dyn Fn() -> bool) -> Result<Option<usize>, S::Error> {
         if let Some(novelty) = &mut self.novelty
             && self.dice.below(4) != 0
             && let Some(rare) = novelty.pick_rare_state(&self.dice)
@@ -285,7 +284,7 @@ impl<'m> Swarm<'m> {
         }
         let first = match &self.start {
             Some(state) => Some(state.clone()),
-            None => self.generator.pick(None, &self.dice, 1, &|_| 0, is_over)?.map(|(_, state)| state),
+            None => self.space.pick(None, &self.dice, 1, &|_| 0, is_over)?.map(|(_, state)| state),
         };
         Ok(first.map(|state| self.record_state(state, Origin::default())))
     }
@@ -296,12 +295,12 @@ impl<'m> Swarm<'m> {
         from: usize,
         rejection_weights: &[usize],
         is_over: &dyn Fn() -> bool,
-    ) -> Result<Option<(ActionId, State)>, SuccessorError> {
-        let penalty = |action: ActionId| self.dice.below(rejection_weights[action.index()]);
-        self.generator.pick(Some(&self.states.keys()[from]), &self.dice, MAX_OFFERS, &penalty, is_over)
+    ) -> Result<Option<(usize, S::State)>, S::Error> {
+        let penalty = |action: usize| self.dice.below(rejection_weights[action]);
+        self.space.pick(Some(&self.states.keys()[from]), &self.dice, self.max_offers, &penalty, is_over)
     }
 
-    fn record_state(&mut self, state: State, origin: Origin) -> usize {
+    fn record_state(&mut self, state: S::State, origin: Origin) -> usize {
         let entry = self.states.entry(state);
         let position = entry.index();
         let known = entry.or_insert(origin);

@@ -10,11 +10,9 @@
 use std::hash::{BuildHasher, Hash};
 
 use indexmap::IndexMap;
-use lang::sort::SortId;
+use rustc_hash::FxBuildHasher;
 
-use crate::dice::Dice;
-use crate::hash::FastHash;
-use crate::value::{State, Value};
+use crate::Dice;
 
 /// The number of pairs sampled when picking a rare one.
 const N_SAMPLED: usize = 12;
@@ -23,7 +21,7 @@ const MAX_PAIRS: u64 = 1 << 20;
 
 /// The pairs of facts that steps have made true.
 #[derive(Debug, Default)]
-pub(super) struct Novelty(IndexMap<u64, PairStats, FastHash>);
+pub(crate) struct Novelty(IndexMap<u64, PairStats, FxBuildHasher>);
 
 /// The number of times that a pair was made true or picked, and the shallowest state that has it.
 #[derive(Clone, Copy, Debug)]
@@ -35,18 +33,39 @@ struct PairStats {
 
 /// A set element or a value, together with its path in the state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct StateFact {
+pub struct StateFact {
     /// A hash of everything except the elements of uninterpreted sorts.
     form: u64,
-    elements: Vec<(SortId, u32)>,
+    /// Those, by their sorts and their numbers.
+    elements: Vec<(usize, u32)>,
+}
+
+impl StateFact {
+    /// The fact with a further part that renaming leaves alone.
+    #[must_use]
+    pub fn marked(self, mark: impl Hash) -> Self {
+        Self { form: hashed((self.form, mark)), ..self }
+    }
+
+    /// The fact with a further element.
+    #[must_use]
+    pub fn with_element(mut self, sort: usize, number: u32) -> Self {
+        self.elements.push((sort, number));
+        self
+    }
 }
 
 impl Novelty {
     /// Counts the pairs that a step makes true. `position` and `depth` describe the state after it.
-    pub(super) fn record_step(&mut self, before: &State, after: &State, position: usize, depth: usize) {
-        let (old, all) = (state_facts(before), state_facts(after));
+    pub(crate) fn record_step(
+        &mut self,
+        old: &[StateFact],
+        all: &[StateFact],
+        position: usize,
+        depth: usize,
+    ) {
         for new in all.iter().filter(|fact| !old.contains(fact)) {
-            for other in &all {
+            for other in all {
                 let stats =
                     self.0.entry(pair_hash(new, other)).or_insert(PairStats { n_times: 0, position, depth });
                 stats.n_times += 1;
@@ -58,7 +77,7 @@ impl Novelty {
     }
 
     /// Picks the index of a state with a rare pair.
-    pub(super) fn pick_rare_state(&mut self, dice: &Dice) -> Option<usize> {
+    pub(crate) fn pick_rare_state(&mut self, dice: &Dice) -> Option<usize> {
         let some = (0..N_SAMPLED.min(self.0.len())).map(|_| dice.below(self.0.len()));
         let rarest = some.min_by_key(|at| self.0[*at].n_times * self.0[*at].depth.pow(2))?;
         self.0[rarest].n_times += 1;
@@ -67,7 +86,7 @@ impl Novelty {
 }
 
 fn hashed(parts: impl Hash) -> u64 {
-    FastHash::default().hash_one(parts)
+    FxBuildHasher.hash_one(parts)
 }
 
 /// Hashes two facts: their forms, and which of their elements are equal.
@@ -75,45 +94,4 @@ fn pair_hash(one: &StateFact, other: &StateFact) -> u64 {
     let elements = || one.elements.iter().chain(&other.elements);
     let firsts = elements().map(|element| elements().position(|first| first == element));
     firsts.fold(hashed((one.form, other.form)), |hash, first| hashed((hash, first))) % MAX_PAIRS
-}
-
-fn state_facts(state: &State) -> Vec<StateFact> {
-    let mut facts = Vec::new();
-    for (variable, value) in state.iter().enumerate() {
-        StateFact::default().marked(variable).collect_facts(value, &mut facts);
-    }
-    facts
-}
-
-impl StateFact {
-    /// Adds the facts of the value at this path.
-    fn collect_facts(self, value: &Value, facts: &mut Vec<Self>) {
-        if let Value::Set(items) = value {
-            facts.extend(items.iter().map(|item| self.clone().with(item)));
-        } else if let Value::Function(entries) = value {
-            entries.iter().for_each(|(at, value)| self.clone().with(at).collect_facts(value, facts));
-        } else {
-            facts.push(self.with(value));
-        }
-    }
-
-    fn marked(self, mark: impl Hash) -> Self {
-        Self { form: hashed((self.form, mark)), ..self }
-    }
-
-    fn with(mut self, value: &Value) -> Self {
-        match value {
-            Value::Element(sort, element) => {
-                self.elements.push((*sort, *element));
-                self
-            }
-            Value::Set(items) => self.marked(items.len()),
-            Value::Function(entries) => self.marked(entries.len()),
-            Value::Sparse(function) => self.marked(function.exceptions().len()),
-            Value::Tuple(items) | Value::Record(_, _, items) => items.iter().fold(self, Self::with),
-            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Infinite(_) | Value::Families(_) => {
-                self.marked(value)
-            }
-        }
-    }
 }
