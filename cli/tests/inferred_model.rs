@@ -4,6 +4,9 @@ use std::fs;
 
 use crate::program::{command, folder};
 
+/// The time limit is so long that only the deterministic budgets end a search.
+const LONG_SEARCH: [&str; 2] = ["--search", "600"];
+
 /// A model with the definitions `Init`, `Next` and `Inv`.
 pub(crate) struct Model<'a> {
     pub(crate) name: &'a str,
@@ -16,8 +19,7 @@ pub(crate) struct Model<'a> {
 impl Model<'_> {
     /// Returns the exit code, the report and the log.
     pub(crate) fn prove(&self, body: &str) -> (i32, String, String) {
-        // The time limit is so long that only the deterministic budgets end a search.
-        self.prove_with(body, &["--search", "600"])
+        self.prove_with(body, &LONG_SEARCH)
     }
 
     pub(crate) fn prove_with(&self, body: &str, options: &[&str]) -> (i32, String, String) {
@@ -36,7 +38,12 @@ impl Model<'_> {
 
     /// Asserts that the model is proved, with `expected` in the report, and that its twin is violated.
     pub(crate) fn assert_proved_with(&self, expected: &str) {
-        let (code, report, _) = self.prove(self.body);
+        self.assert_proved_by(&[], expected);
+    }
+
+    /// The same, with further options for the proof.
+    pub(crate) fn assert_proved_by(&self, options: &[&str], expected: &str) {
+        let (code, report, _) = self.prove_with(self.body, &[&LONG_SEARCH, options].concat());
         assert!(
             code == 0 && report.contains("an inferred invariant") && report.contains(expected),
             "{report}"
