@@ -480,8 +480,11 @@ fn find<'v>(entries: &'v [(Value, Value)], argument: &Value) -> Option<&'v Value
 /// The length of a sequence.
 pub(super) fn length(value: &Value) -> Option<i64> {
     let Value::Function(entries) = value else { return None };
-    let is_sequence = entries.iter().zip(1_i64..).all(|((argument, _), i)| *argument == Value::Int(i));
-    if is_sequence { i64::try_from(entries.len()).ok() } else { None }
+    let length = i64::try_from(entries.len()).ok()?;
+    // The arguments ascend, so the ends decide. A scan would take more time than is charged for it.
+    let ends = entries.first().zip(entries.last());
+    ends.is_none_or(|(first, last)| first.0 == Value::Int(1) && last.0 == Value::Int(length))
+        .then_some(length)
 }
 
 /// Integer arithmetic. Division rounds down. Non-positive divisors, negative exponents and `0 ^ 0` are
