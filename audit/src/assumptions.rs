@@ -92,9 +92,9 @@ fn follow_kernel_proofs(assumptions: &mut [ImplicitAssumption], kernel: &KernelP
         for (theorem, ReportedProof { proof, .. }) in &kernel.proofs {
             let is_inherited =
                 proof.uses.iter().any(|it| problem.is_theorem(*it) && assumption.theorems.contains(it));
-            assumption
-                .theorems
-                .extend((is_inherited || proof.sorts.contains(&assumption.statement)).then_some(theorem));
+            if is_inherited || proof.sorts.contains(&assumption.statement) {
+                assumption.theorems.push(*theorem);
+            }
         }
     }
 }

@@ -50,7 +50,8 @@ pub struct Scopes<'r> {
 impl<'r> Scopes<'r> {
     /// The scopes of a run, unless it has no proof.
     pub fn of(run: &'r Run) -> Option<Self> {
-        let (decomposition, proof) = (run.decomposition.as_ref()?, run.proof.as_ref()?);
+        let decomposition = run.decomposition.as_ref()?;
+        let proof = run.proof.as_ref()?;
         let module = &decomposition.program.module;
 
         // The decomposed module lists only the implicit assumptions that proofs use.

@@ -86,15 +86,13 @@ pub fn run(cli: Cli) -> ExitStatus {
     waiting.supervise(move || dispatch(&cli, &supervisor))
 }
 
-/// Logs the engine's strategies, searches and decisions, with the seconds since the start.
+/// Logs the engine's strategies, searches and decisions, with the seconds since the start. The crates are named, since
+/// the libraries of the shared cache would log their requests.
 fn log_to_stderr() {
     let ours = tracing_subscriber::filter::Targets::new().with_targets(
         [
             "cli",
             "engine",
-            "audit",
-            "problem",
-            "instances",
             "sorted_prover",
             "untyped_prover",
             "infer",

@@ -144,7 +144,8 @@ impl Sampler {
             model_check::prepare_with(sources, root, library, config, &texts).ok()?;
 
         let behavior = Task::configured(&mut module, config, &settings).ok()?.behavior;
-        let (mut task, mut owners) = (Task { behavior, ..Task::default() }, Vec::new());
+        let mut task = Task { behavior, ..Task::default() };
+        let mut owners = Vec::new();
         for (owner, formula) in formulas.iter().enumerate() {
             for formula in formula.iter().flat_map(|formula| conjuncts(&module, formula)) {
                 task.invariants.push(Named { name: String::new(), formula });
@@ -181,8 +182,12 @@ impl Sampler {
                         Some(false) if tests.false_facts.iter().any(|known| known.name == invariant.name) => {
                         }
                         Some(false) => {
-                            let (stepper, path) = (&swarm.space.formulas.stepper, swarm.path_to(n_tested));
-                            tests.false_facts.push(false_invariant(stepper, invariant, &path));
+                            let path = swarm.path_to(n_tested);
+                            tests.false_facts.push(false_invariant(
+                                &swarm.space.formulas.stepper,
+                                invariant,
+                                &path,
+                            ));
                         }
                         None => drop(tests.untested.insert(invariant.name.clone())),
                     }

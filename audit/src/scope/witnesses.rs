@@ -86,7 +86,8 @@ pub fn check(run: &mut Run, stop: &Stop) {
     let groups = groups(run);
     let Some(scopes) = Scopes::of(run) else { return };
 
-    let (mut checks, mut time) = (Vec::new(), run.problem.times.search);
+    let mut checks = Vec::new();
+    let mut time = run.problem.times.search;
     for group in &groups {
         checks.extend(timed(&mut time, || check_group(run, &scopes, group, stop)));
     }

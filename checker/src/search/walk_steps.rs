@@ -169,7 +169,8 @@ impl<'a> Worker<'a> {
         self.instances()?;
         self.seed_draws(random);
         let alternatives = self.alternatives();
-        let (mut enabled, mut last) = (None, None);
+        let mut enabled = None;
+        let mut last = None;
         self.generate_with(false, |Self { m, instances: all, .. }| {
             let choices = &all.as_ref().expect("they have been listed").choices;
             while enabled.is_none()

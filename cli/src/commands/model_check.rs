@@ -159,9 +159,8 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
         Ok(mut checked) => {
             checked.printed = printed.into_inner().unwrap_or_else(PoisonError::into_inner);
             if checked.report.trace().is_none() && checked.report.n_passed > 0 {
-                let passed = &mut checked.report.passed;
-                let first = passed.iter().position(|it| it.confirmation == Confirmation::Confirmed);
-                checked.report.outcome = Outcome::Violation(passed.remove(first.unwrap_or(0)));
+                let position = checked.first_passed_violation().unwrap_or(0);
+                checked.report.outcome = Outcome::Violation(checked.report.passed.remove(position));
             }
             checked.export(args)?;
             checked.output(args, style, started.elapsed(), supervisor.stop.reason())
@@ -420,10 +419,12 @@ impl ModelCheckResult {
         }
     }
 
-    /// Whether the search has gone on after a violation that counts.
-    fn has_passed_violation(&self) -> bool {
-        let is_confirmed = self.report.passed.iter().any(|it| it.confirmation == Confirmation::Confirmed);
-        self.report.n_passed > 0 && (is_confirmed || !self.needs_confirmation)
+    /// The position of the first violation that counts, among those after which the search has gone on.
+    fn first_passed_violation(&self) -> Option<usize> {
+        self.report
+            .passed
+            .iter()
+            .position(|it| !self.needs_confirmation || it.confirmation == Confirmation::Confirmed)
     }
 
     /// The warnings that something was left out.
@@ -455,7 +456,7 @@ impl ModelCheckResult {
                 Confirmation::Partial(_) | Confirmation::Denied(_) => ExitStatus::Undecided,
             },
             Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Internal => ExitStatus::Internal,
-            Outcome::EvaluationError(..) if self.has_passed_violation() => ExitStatus::Refuted,
+            Outcome::EvaluationError(..) if self.first_passed_violation().is_some() => ExitStatus::Refuted,
             Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Unassigned => ExitStatus::Usage,
             Outcome::Stopped(_) if self.unrolled.is_some() && self.checked_names().is_empty() => {
                 ExitStatus::NothingSelected

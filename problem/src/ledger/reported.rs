@@ -72,7 +72,9 @@ impl Ledger {
             }
             let is_unproved = |fact: &usize| problem.is_theorem(*fact) && !self.is_proved(&reported, *fact);
             let is_blocked = !self.unconditional.contains(&theorem) && proof.facts.iter().any(is_unproved);
-            if if is_blocked { proof.is_written } else { written.complete(problem, theorem).is_some() } {
+            let is_reported =
+                if is_blocked { proof.is_written } else { written.complete(problem, theorem).is_some() };
+            if is_reported {
                 let proof = Arc::new(Proof::written(module, theorem, proof));
                 reported.add(problem, theorem, proof, &mut BTreeMap::new());
                 reported.proofs[&theorem].is_blocked = is_blocked;
@@ -117,12 +119,13 @@ impl KernelProofs {
         shared: &mut BTreeMap<Goal, GoalId>,
     ) {
         let fact = &problem.facts()[theorem];
-        // The place of an inferred conjunct is that of the theorem at hand.
-        let key = |goal: &Goal| Goal { span: problem.ast.name.span, ..goal.clone() };
         let mut n_uses = BTreeMap::<&str, usize>::new();
-        let (mut goals, mut added) = (Vec::new(), Vec::new());
+        let mut goals = Vec::new();
+        let mut added = Vec::new();
         for goal in &proof.goals {
-            if let Some(id) = shared.get(&key(goal)) {
+            // The place of an inferred conjunct is that of the theorem at hand.
+            let key = Goal { span: problem.ast.name.span, ..goal.clone() };
+            if let Some(id) = shared.get(&key) {
                 goals.push(*id);
                 continue;
             }
@@ -133,7 +136,9 @@ impl KernelProofs {
                 id = format!("{id}#{n_uses}");
             }
             let id = self.goals.push(ReportedGoal { id, theorem, goal: goal.clone() });
-            added.extend((goal.kind != GoalKind::Whole).then(|| (key(goal), id)));
+            if goal.kind != GoalKind::Whole {
+                added.push((key, id));
+            }
             goals.push(id);
         }
         shared.extend(added);

@@ -5,8 +5,6 @@
 //!
 //! Invariant: no assumption is false in a sampled instance, and every sampled state is reachable.
 
-use crate::compiled::Generator;
-use sampling::Swarm;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -17,7 +15,9 @@ use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::walk::reachable_constants;
 use lang::typed::{ConstantId, ExprKind, FactKind, Module};
+use sampling::Swarm;
 
+use crate::compiled::Generator;
 use crate::instance::{Arbitrary, Constant, EnumeratedInstance, Instance, Sizes, instances_until};
 use crate::search::SearchTask;
 use crate::successors::{SpecPlan, SuccessorError};
@@ -72,7 +72,8 @@ impl Sample {
         swarm.max_fruitless = MAX_FRUITLESS_WALKS;
         swarm.grow(N_STATES, is_over);
 
-        let (states, n_actions): (Vec<State>, _) = (swarm.states().cloned().collect(), swarm.n_actions());
+        let states: Vec<State> = swarm.states().cloned().collect();
+        let n_actions = swarm.n_actions_taken();
         let meets_undefined = swarm.error.as_ref().is_some_and(SuccessorError::is_undefined);
         if let Some(error) = swarm.error.take().filter(|_| n_actions == 0) {
             return Err(error);

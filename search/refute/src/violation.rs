@@ -352,8 +352,7 @@ impl<'a> ViolationSearch<'a> {
         for position in n_checked..max_states {
             swarm.grow(position + 1, &is_over);
             let Some(state) = swarm.states().nth(position) else { break };
-            let is_bad_step =
-                self.violates_refinement(&evaluator, swarm.parent(position).map(|it| swarm.state(it)), state);
+            let is_bad_step = self.violates_refinement(&evaluator, swarm.parent(position), state);
 
             let invariant = swarm.examine(position, |space, state| space.false_predicate(state, &is_over));
             if is_bad_step || invariant.is_some() {

@@ -9,6 +9,9 @@ use rustc_hash::FxBuildHasher;
 
 use crate::{Compound, Dice, Formulas, Interner, Parts, Space, State};
 
+/// How often an initial state is drawn. A draw tries only some members of a large set, and a swarm ends without a start.
+const INITIAL_DRAWS: usize = 30;
+
 /// The states of a compiled model.
 #[derive(Debug)]
 pub struct PlainSpace<'a> {
@@ -32,11 +35,21 @@ impl Space for PlainSpace<'_> {
         dice: &Dice,
         limit: usize,
         penalty: &dyn Fn(usize) -> usize,
-        _: &dyn Fn() -> bool,
+        is_over: &dyn Fn() -> bool,
     ) -> Result<Option<(usize, State)>, ()> {
-        let order = Order::Random { seed: dice.roll(), limit };
-        let offers = self.formulas.stepper.successors(from.map(Vec::as_slice), order).ok_or(())?;
-        Ok(offers.into_iter().min_by_key(|it| penalty(it.action)).map(|it| (it.action, it.state)))
+        let mut draw = || {
+            let order = Order::Random { seed: dice.roll(), limit };
+            let offers = self.formulas.stepper.successors(from.map(Vec::as_slice), order).ok_or(())?;
+            Ok(offers.into_iter().min_by_key(|it| penalty(it.action)).map(|it| (it.action, it.state)))
+        };
+        let mut found = draw();
+        for _ in 1..if from.is_none() { INITIAL_DRAWS } else { 1 } {
+            if matches!(found, Ok(Some(_))) || is_over() {
+                break;
+            }
+            found = draw();
+        }
+        found
     }
 
     fn step_of(&mut self, from: &State, action: usize, dice: &Dice) -> Option<State> {

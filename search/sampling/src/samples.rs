@@ -5,11 +5,9 @@ use std::time::Duration;
 use budget::Budget;
 use budget::stop::Stop;
 use checker::{Start, Violation};
-use indexmap::IndexMap;
-use rustc_hash::FxBuildHasher;
 
 use crate::formulas::{Formula, Formulas};
-use crate::{Mutator, PlainSpace, State, Swarm};
+use crate::{Mutator, PlainSpace, Reached, State, Swarm};
 
 /// When the walks end.
 #[derive(Clone, Copy, Debug)]
@@ -24,12 +22,8 @@ pub struct WalkLimits<'a> {
     pub stop: &'a Stop,
 }
 
-/// Distinct reachable states.
-#[derive(Debug, Default)]
-pub struct Samples {
-    /// Each state with the position of the one before it, unless it is initial.
-    parents: IndexMap<State, Option<usize>, FxBuildHasher>,
-}
+/// Distinct reachable states of a compiled model.
+pub type Samples = Reached<State>;
 
 impl Samples {
     /// Walks in a model.
@@ -37,12 +31,11 @@ impl Samples {
         let budget = Budget::new(limits.work);
         let is_over = || limits.stop.is_set() || budget.is_exhausted();
         let mut swarm = Swarm::new(PlainSpace { formulas, constraints: limits.constraints }, 0);
-        // The steps of a configured model may be costly, and none is computed in vain.
+        // The steps of a configured model may be costly, so a walk computes only those that it takes.
         swarm.max_offers = 1;
         swarm.grow(limits.n_states, &is_over);
         swarm.complete(limits.n_states, &is_over);
-        let parents = swarm.states().enumerate().map(|(at, state)| (state.clone(), swarm.parent(at)));
-        Self { parents: parents.collect() }
+        swarm.into_reached()
     }
 
     /// A mutator with their values.
@@ -50,23 +43,14 @@ impl Samples {
         Mutator::new(&formulas.stepper, self.states().cloned().collect())
     }
 
-    /// The states, in the order in which they were found. The first is initial.
-    pub fn states(&self) -> impl ExactSizeIterator<Item = &State> {
-        self.parents.keys()
-    }
-
-    fn state(&self, position: usize) -> &State {
-        self.parents.get_index(position).expect("a position is that of a sample").0
-    }
-
     /// The violation of a formula with the shortest trace among the samples, unless the budget ends before the first.
     pub fn violation(&self, formulas: &mut Formulas, formula: Formula, budget: Budget) -> Option<Violation> {
         let mut shortest: Option<Vec<State>> = None;
-        for (position, (state, parent)) in self.parents.iter().enumerate() {
+        for (position, state) in self.states().enumerate() {
             if budget.is_exhausted() {
                 break;
             }
-            let before = parent.map_or(state, |parent| self.state(parent));
+            let before = self.parent(position).unwrap_or(state);
             if formulas.is_violated(formula, before, state) {
                 let path = self.path_to(position);
                 if shortest.as_ref().is_none_or(|known| path.len() < known.len()) {
@@ -75,13 +59,5 @@ impl Samples {
             }
         }
         formulas.violation(formula, Start::Initial, &shortest?)
-    }
-
-    /// The states from an initial one to a sample.
-    fn path_to(&self, position: usize) -> Vec<State> {
-        let positions = std::iter::successors(Some(position), |position| self.parents[*position]);
-        let mut path: Vec<State> = positions.map(|position| self.state(position).clone()).collect();
-        path.reverse();
-        path
     }
 }

@@ -8,11 +8,13 @@
 //! Invariant: each state is a start state or a successor of its parent. The states are determined by the
 //! seed.
 
+use std::ops::Deref;
+
 use indexmap::IndexMap;
-use rustc_hash::FxBuildHasher;
 
 use crate::novelty::Novelty;
-use crate::{Dice, Space};
+use crate::reached::Origin;
+use crate::{Dice, Reached, Space};
 
 /// The default of [`Swarm::walk_length`], and the maximum distance from a start state, unless a walk is longer.
 const WALK_LENGTH: usize = 40;
@@ -35,21 +37,12 @@ const TRIES_PER_SCRIPT: usize = 4;
 /// The default of [`Swarm::max_fruitless`].
 const MAX_FRUITLESS_WALKS: usize = 30;
 
-/// The parent and depth of a state, on the shortest path seen.
-#[derive(Clone, Copy, Debug, Default)]
-struct Origin {
-    parent: Option<usize>,
-    depth: usize,
-    /// The action of the last step, if a walk has taken it.
-    action: Option<usize>,
-}
-
 /// A set of random walks, with the states that they have visited.
 #[derive(Debug)]
 pub struct Swarm<S: Space> {
     /// The space in which they walk.
     pub space: S,
-    states: IndexMap<S::State, Origin, FxBuildHasher>,
+    reached: Reached<S::State>,
     /// For each action taken, the indices of the new states that it produced.
     states_by_action: IndexMap<usize, Vec<usize>>,
     /// If walks are scripted, the shortest known sequence of actions from a start state that ends with each action.
@@ -77,7 +70,7 @@ impl<S: Space> Swarm<S> {
     pub fn new(space: S, seed: u64) -> Self {
         Self {
             space,
-            states: IndexMap::default(),
+            reached: Reached::default(),
             states_by_action: IndexMap::new(),
             scripts: None,
             start: None,
@@ -111,16 +104,16 @@ impl<S: Space> Swarm<S> {
 
     /// Has the space examine the state at a position.
     pub fn examine<T>(&mut self, position: usize, work: impl FnOnce(&mut S, &S::State) -> T) -> T {
-        work(&mut self.space, &self.states.keys()[position])
+        work(&mut self.space, self.reached.state(position))
     }
 
-    /// The visited states, in order of discovery.
-    pub fn states(&self) -> impl ExactSizeIterator<Item = &S::State> {
-        self.states.keys()
+    /// Ends the walks.
+    pub fn into_reached(self) -> Reached<S::State> {
+        self.reached
     }
 
     /// The number of distinct actions that have produced a new state.
-    pub fn n_actions(&self) -> usize {
+    pub fn n_actions_taken(&self) -> usize {
         self.states_by_action.len()
     }
 
@@ -136,12 +129,12 @@ impl<S: Space> Swarm<S> {
 
     /// Runs walks until about `n` states are known, no new ones are found, or `is_over` returns true.
     pub fn grow(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
-        while self.states.len() < n && !self.is_saturated() && !is_over() {
-            let n_before = self.states.len();
+        while self.reached.len() < n && !self.is_saturated() && !is_over() {
+            let n_before = self.reached.len();
             if let Err(trouble) = self.walk(is_over) {
                 self.error = Some(trouble);
             }
-            self.n_fruitless = match self.states.len() {
+            self.n_fruitless = match self.reached.len() {
                 0 => self.max_fruitless,
                 n if n == n_before => self.n_fruitless + 1,
                 _ => 0,
@@ -153,21 +146,22 @@ impl<S: Space> Swarm<S> {
     /// known. Walks rarely pass many steps in a row that each have an alternative which ends the behavior.
     pub fn complete(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
         while self.is_saturated()
-            && self.n_expanded < self.states.len()
-            && self.states.len() < n
+            && self.n_expanded < self.reached.len()
+            && self.reached.len() < n
             && !is_over()
         {
             let parent = self.n_expanded;
-            let origin = Origin { parent: Some(parent), depth: self.states[parent].depth + 1, action: None };
+            let origin =
+                Origin { parent: Some(parent), depth: self.reached.origin(parent).depth + 1, action: None };
             self.n_expanded += 1;
             if !self.may_continue(parent) {
                 continue;
             }
 
-            match self.space.successors(Some(&self.states.keys()[parent]), is_over) {
+            match self.space.successors(Some(self.reached.state(parent)), is_over) {
                 Ok(successors) => {
                     for state in successors {
-                        self.record_state(state, origin);
+                        self.reached.record(state, origin);
                     }
                 }
                 Err(error) => self.error = Some(error),
@@ -175,33 +169,16 @@ impl<S: Space> Swarm<S> {
         }
     }
 
-    /// The states from a start state to the one at this position.
-    pub fn path_to(&self, position: usize) -> Vec<S::State> {
-        let positions = std::iter::successors(Some(position), |at| self.parent(*at));
-        let mut states: Vec<S::State> = positions.map(|at| self.states.keys()[at].clone()).collect();
-        states.reverse();
-        states
-    }
-
-    /// The position of the parent of the state at this position; `None` for a start state.
-    pub fn parent(&self, position: usize) -> Option<usize> {
-        self.states[position].parent
-    }
-
-    /// The state at a position.
-    pub fn state(&self, position: usize) -> &S::State {
-        self.states.get_index(position).expect("a position is that of a state").0
-    }
-
     /// Whether a walk may take a step from the state at this position.
     fn may_continue(&mut self, position: usize) -> bool {
-        self.states[position].depth < MAX_DEPTH.max(self.walk_length) && self.examine(position, S::is_within)
+        self.reached.origin(position).depth < MAX_DEPTH.max(self.walk_length)
+            && self.examine(position, S::is_within)
     }
 
     fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), S::Error> {
         let Some(mut at) = self.start(is_over)? else { return Ok(()) };
         if self.scripts.as_ref().is_some_and(|it| !it.is_empty()) && self.dice.below(FREE_WALK_PERIOD) != 0 {
-            while let Some(parent) = self.states[at].parent {
+            while let Some(parent) = self.reached.origin(at).parent {
                 at = parent;
             }
             for _ in 0..SCRIPTS_PER_WALK {
@@ -230,12 +207,12 @@ impl<S: Space> Swarm<S> {
         let mut script = drawn.max_by_key(|it| it.len()).cloned().unwrap_or_default();
 
         // From a start state, leaving out a step shows whether the script needs it.
-        if self.states[at].depth == 0 && self.dice.below(2) == 0 {
+        if self.reached.origin(at).depth == 0 && self.dice.below(2) == 0 {
             script.remove(self.dice.below(script.len()));
         }
 
         let mut step = |from: usize, action: &usize| {
-            let state = self.space.step_of(&self.states.keys()[from], *action, &self.dice)?;
+            let state = self.space.step_of(self.reached.state(from), *action, &self.dice)?;
             (self.may_continue(from) && !is_over()).then(|| self.record_step(from, *action, state))
         };
         (0..TRIES_PER_SCRIPT).find_map(|_| script.iter().try_fold(at, &mut step)).unwrap_or(at)
@@ -243,12 +220,12 @@ impl<S: Space> Swarm<S> {
 
     /// Records a step from the state at a position, and returns that of its end.
     fn record_step(&mut self, from: usize, action: usize, state: S::State) -> usize {
-        let (n_before, depth) = (self.states.len(), self.states[from].depth + 1);
-        let at = self.record_state(state, Origin { parent: Some(from), depth, action: Some(action) });
+        let (n_before, depth) = (self.reached.len(), self.reached.origin(from).depth + 1);
+        let at = self.reached.record(state, Origin { parent: Some(from), depth, action: Some(action) });
         if at == n_before && self.examine(at, S::is_within) {
             self.states_by_action.entry(action).or_default().push(at);
             if let Some(novelty) = &mut self.novelty {
-                let [old, all] = [from, at].map(|it| self.space.facts(&self.states.keys()[it]));
+                let [old, all] = [from, at].map(|it| self.space.facts(self.reached.state(it)));
                 novelty.record_step(&old, &all, at, depth);
             }
         }
@@ -256,9 +233,9 @@ impl<S: Space> Swarm<S> {
         if let Some(scripts) = &mut self.scripts
             && scripts.get(&action).is_none_or(|known| depth < known.len())
         {
-            let earlier = std::iter::successors(Some(from), |it| self.states[*it].parent);
+            let earlier = std::iter::successors(Some(from), |it| self.reached.origin(*it).parent);
             let mut script: Vec<usize> =
-                [action].into_iter().chain(earlier.filter_map(|it| self.states[it].action)).collect();
+                [action].into_iter().chain(earlier.filter_map(|it| self.reached.origin(it).action)).collect();
             script.reverse();
             scripts.insert(action, script);
         }
@@ -280,13 +257,13 @@ impl<S: Space> Swarm<S> {
         {
             // Prefer shallow states, which leave more room for further steps.
             let some = (0..3).filter_map(|_| self.dice.pick(states).copied());
-            return Ok(some.min_by_key(|at| self.states[*at].depth));
+            return Ok(some.min_by_key(|at| self.reached.origin(*at).depth));
         }
         let first = match &self.start {
             Some(state) => Some(state.clone()),
             None => self.space.pick(None, &self.dice, 1, &|_| 0, is_over)?.map(|(_, state)| state),
         };
-        Ok(first.map(|state| self.record_state(state, Origin::default())))
+        Ok(first.map(|state| self.reached.record(state, Origin::default())))
     }
 
     /// Picks a non-stuttering step from the state at this position.
@@ -297,16 +274,14 @@ impl<S: Space> Swarm<S> {
         is_over: &dyn Fn() -> bool,
     ) -> Result<Option<(usize, S::State)>, S::Error> {
         let penalty = |action: usize| self.dice.below(rejection_weights[action]);
-        self.space.pick(Some(&self.states.keys()[from]), &self.dice, self.max_offers, &penalty, is_over)
+        self.space.pick(Some(self.reached.state(from)), &self.dice, self.max_offers, &penalty, is_over)
     }
+}
 
-    fn record_state(&mut self, state: S::State, origin: Origin) -> usize {
-        let entry = self.states.entry(state);
-        let position = entry.index();
-        let known = entry.or_insert(origin);
-        if origin.depth < known.depth {
-            *known = origin;
-        }
-        position
+impl<S: Space> Deref for Swarm<S> {
+    type Target = Reached<S::State>;
+
+    fn deref(&self) -> &Reached<S::State> {
+        &self.reached
     }
 }

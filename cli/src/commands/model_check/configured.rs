@@ -86,7 +86,10 @@ pub(super) fn check(
                 options: checker::Options { tests_symmetry: true, ..request.options },
                 ..request
             };
-            let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
+            let report = dump::check(
+                Notation { model: &model, sources: &loaded.sources, has_variants: false },
+                request,
+            )?;
             picture::draw(&model, sorted, report.trace(), args)?;
             ModelCheckResult::new(loaded.sources, model, report, args)
         }
@@ -126,7 +129,8 @@ pub(super) fn check_instance(
         Err(errors) => return Ok(Err(errors.into_iter().next().map_or_default(|it| it.message))),
     };
 
-    let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
+    let report =
+        dump::check(Notation { model: &model, sources: &loaded.sources, has_variants: false }, request)?;
     picture::draw(&model, sorted, report.trace(), request.args)?;
     let mut checked = ModelCheckResult::new(loaded.sources, model, report, request.args);
     checked.constants.retain(|(name, _)| values.contains_key(name));

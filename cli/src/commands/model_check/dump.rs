@@ -11,7 +11,7 @@ use indexmap::IndexSet;
 use project::files::{self, OutputFile, WriteMode, write_failure};
 
 use super::SearchRequest;
-use super::notation::{Notation, action_name, call};
+use super::notation::{Notation, action_name};
 use crate::args::DotStyle;
 
 /// An open file. After an error, nothing more is written.
@@ -120,8 +120,11 @@ impl Dump<'_> {
     fn write_edge(&mut self, Arrival { from, label, to, state }: &Arrival<'_>) -> io::Result<()> {
         let to = to.cast_signed();
         if let Some(((from, action), label)) = from.zip(label.as_ref()) {
-            let text =
-                if self.styles.contains(&DotStyle::Arguments) { call(label) } else { action.to_owned() };
+            let text = if self.styles.contains(&DotStyle::Arguments) {
+                self.notation.call(label)
+            } else {
+                action.to_owned()
+            };
             write!(self.file, "{} -> {to} [label=\"{}\"", from.cast_signed(), escaped(&text))?;
             if self.styles.contains(&DotStyle::Colors) {
                 let color = color(self.colored.insert_full(action_name(action).to_owned()).0);

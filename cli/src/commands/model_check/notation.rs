@@ -1,5 +1,7 @@
 //! States, actions and locations as TLC writes them.
 
+use std::borrow::Cow;
+
 use checker::{Label, Location, Model, Value};
 use eval::compiled::without_variants;
 use lang::source::{SourceMap, Span};
@@ -8,6 +10,8 @@ use lang::source::{SourceMap, Span};
 pub(super) struct Notation<'a> {
     pub(super) model: &'a Model,
     pub(super) sources: &'a SourceMap,
+    /// Whether the model was compiled from sorts, and so tags the values of the union sort.
+    pub(super) has_variants: bool,
 }
 
 impl Notation<'_> {
@@ -19,7 +23,7 @@ impl Notation<'_> {
     }
 
     pub(super) fn action(self, label: &Label) -> String {
-        format!("<{} {}>", call(label), self.location(self.definition(&label.action).1))
+        format!("<{} {}>", self.call(label), self.location(self.definition(&label.action).1))
     }
 
     /// A location, in either of TLC's wordings.
@@ -33,21 +37,25 @@ impl Notation<'_> {
     }
 
     pub(super) fn state(self, values: &[Value]) -> String {
-        let values: Vec<Value> = values.iter().map(without_variants).collect();
-        conjunction(self.model.variables().zip(&values), values.len())
+        conjunction(self.model.variables().zip(self.as_written(values).iter()), values.len())
+    }
+
+    /// An action with its arguments.
+    pub(super) fn call(self, Label { action, args, .. }: &Label) -> String {
+        let name = action_name(action);
+        let values: Vec<Value> = args.iter().map(|(_, value)| value.clone()).collect();
+        let texts: Vec<String> = self.as_written(&values).iter().map(Value::to_string).collect();
+        if texts.is_empty() { name.to_owned() } else { format!("{name}({})", texts.join(",")) }
+    }
+
+    fn as_written(self, values: &[Value]) -> Cow<'_, [Value]> {
+        if self.has_variants { values.iter().map(without_variants).collect() } else { values.into() }
     }
 }
 
 /// A disjunct of an action has the name of that action.
 pub(super) fn action_name(action: &str) -> &str {
     action.split('.').next().unwrap_or(action)
-}
-
-/// An action with its arguments.
-pub(super) fn call(Label { action, args, .. }: &Label) -> String {
-    let (name, values): (_, Vec<String>) =
-        (action_name(action), args.iter().map(|(_, value)| without_variants(value).to_string()).collect());
-    if values.is_empty() { name.to_owned() } else { format!("{name}({})", values.join(",")) }
 }
 
 /// Some of the `n_all` variables of a state, as TLC writes them.

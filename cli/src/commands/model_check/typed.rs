@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use std::time::Instant;
 
 use anyhow::{Result, anyhow, bail};
-use checker::{Confirmation, ItfTypes, Named, Outcome, Value, ViolationKind};
+use checker::{Confirmation, ItfTypes, Named, Outcome, ViolationKind};
 use describe::graph::state::operator;
 use describe::states::{format_constants, overlap_hint};
 use eval::compiled::{self, Converter, Extras};
@@ -16,6 +16,7 @@ use eval::search::{self, Predicate, SearchTask, Trace, check_trace, conjuncts, d
 use eval::show::Names;
 use eval::specification::{self, SafetySpec};
 use eval::successors::{Reads, SpecPlan};
+use eval::value::Value;
 use lang::diag::{Code, Diagnostic};
 use lang::resolve::UnparsedNames;
 use lang::typed::{Expr, Fact, FactKind, Module, Time};
@@ -62,10 +63,13 @@ pub(super) fn check(
     )?;
     let names = Names::new(module, &found.instance);
 
-    let converter = Converter::new(names.clone());
-    let constants = plain_constants(module, &found.instance, &converter);
+    let constants = || {
+        let converter = Converter::new(names.clone());
+        constant_values(module, &found.instance, |value| compiled::without_variants(&converter.plain(value)))
+    };
     // A checkpoint holds only what the model checker has computed, so its search must do without the other evaluator.
     if args.checkpoint.is_some() || args.resume {
+        let constants = constants();
         let sorted = Some((&problem, found.instance, names));
         let checked = configured::check_instance(untyped, &constants, sorted, request)?;
         return checked
@@ -76,7 +80,7 @@ pub(super) fn check(
     let (requested, mut reason) = (liveness::requested(&untyped, args), String::new());
     let of_steps = requested.action_properties.first().filter(|_| !args.check.is_empty());
     if !requested.liveness.is_empty() || of_steps.is_some() {
-        match liveness::check(untyped.clone(), &constants, request)? {
+        match liveness::check(untyped.clone(), &constants(), request)? {
             Ok(checked) => return Ok(Ok(checked)),
             Err(problem) => reason = problem,
         }
@@ -93,24 +97,6 @@ pub(super) fn check(
     liveness::report_skipped(&mut checked, requested.liveness, &reason);
     checked.warnings.extend(untyped.diagnostics);
     Ok(Ok(checked))
-}
-
-/// The name of each constant, with its value unless it is an operator.
-fn plain_constants(
-    module: &Module,
-    instance: &Instance,
-    converter: &Converter<'_>,
-) -> Vec<(String, Option<Value>)> {
-    let value = |constant: &Constant| match constant {
-        Constant::Value(value) => Some(compiled::without_variants(&converter.plain(value))),
-        Constant::Operator { .. } => None,
-    };
-    module
-        .constants
-        .iter()
-        .zip(&instance.constants)
-        .map(|(symbol, it)| (symbol.name.clone(), value(it)))
-        .collect()
 }
 
 /// Checks the theorems of a module, or the predicates of `--check`, on an instance.
@@ -147,7 +133,10 @@ pub(super) fn check_instance(
         }
     } else {
         let check = |model: &checker::Model, options: checker::Options<'_>| {
-            dump::check(Notation { model, sources: &problem.sources }, SearchRequest { options, ..request })
+            dump::check(
+                Notation { model, sources: &problem.sources, has_variants: true },
+                SearchRequest { options, ..request },
+            )
         };
         let extras = Extras {
             cell: args.cell.as_ref().map(|name| cell(module, name)).transpose()?,
@@ -217,7 +206,9 @@ pub(super) fn check_instance(
         };
         checked.sorted_itf.insert(step.state.clone(), values);
     }
-    checked.constants = constant_values(module, &instance, converter.names());
+    let texts = constant_values(module, &instance, |value| converter.names().value(value)).into_iter();
+    checked.constants =
+        texts.map(|(name, text)| (name, text.unwrap_or_else(|| "an operator".to_owned()))).collect();
     let is_listed =
         |line: &String| checked.constants.iter().any(|(name, _)| line.starts_with(&format!("{name} ")));
     checked.notes = format_constants(module, &instance, converter.names())
@@ -243,11 +234,15 @@ pub(super) fn check_instance(
     Ok(ModelCheckResult { needs_confirmation: true, ..checked })
 }
 
-/// The name of each constant, with its value as text.
-fn constant_values(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec<(String, String)> {
+/// The name of each constant, with some form of its value unless it is an operator.
+fn constant_values<T>(
+    module: &Module,
+    instance: &Instance,
+    convert: impl Fn(&Value) -> T,
+) -> Vec<(String, Option<T>)> {
     let value = |constant: &Constant| match constant {
-        Constant::Value(value) => names.value(value),
-        Constant::Operator { .. } => "an operator".to_owned(),
+        Constant::Value(value) => Some(convert(value)),
+        Constant::Operator { .. } => None,
     };
     module
         .constants

@@ -30,7 +30,7 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
         checked,
         invocation,
         console,
-        notation: Notation { model: &checked.model, sources: &checked.sources },
+        notation: Notation { model: &checked.model, sources: &checked.sources, has_variants: false },
     };
     for warning in checked.warnings.iter().chain(&report.asymmetry) {
         console.warning(

@@ -9,7 +9,7 @@ use checker::{Label, Location, Step, Trace, Value, to_json};
 
 use crate::commands::model_check::ModelCheckResult;
 use crate::commands::model_check::dump::escaped;
-use crate::commands::model_check::notation::{Notation, call};
+use crate::commands::model_check::notation::Notation;
 
 #[derive(Clone, Copy)]
 pub(super) enum TraceFormat {
@@ -173,7 +173,7 @@ impl TraceExport<'_> {
         let transitions = self.transitions();
         let mut text = format!("_length == {}\n\n_next(_idx) ==\n", transitions.len());
         for Transition { from, label, .. } in &transitions {
-            let _ = writeln!(text, "  \\/ {} = _idx /\\ {}", from + 1, call(label));
+            let _ = writeln!(text, "  \\/ {} = _idx /\\ {}", from + 1, self.notation.call(label));
         }
         if transitions.is_empty() {
             text.push_str("  FALSE\n");
@@ -191,7 +191,7 @@ impl TraceExport<'_> {
             let _ = writeln!(text, "  {number} [label=\"{}\"];", escaped(&lines.join("\n")));
         }
         for Transition { from, label, to } in self.transitions() {
-            let _ = writeln!(text, "  {from} -> {to} [label=\"{}\"];", escaped(&call(label)));
+            let _ = writeln!(text, "  {from} -> {to} [label=\"{}\"];", escaped(&self.notation.call(label)));
         }
         text + "}\n"
     }
