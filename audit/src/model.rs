@@ -4,7 +4,6 @@ pub(crate) mod constant_goals;
 pub mod facts;
 pub(crate) mod fairness;
 pub(crate) mod initial_state;
-pub(crate) mod larger_models;
 pub(crate) mod lassos;
 pub mod outcome;
 mod small_instances;

@@ -6,10 +6,10 @@
 //! Invariant: a size counts as unbounded only if the syntactic analysis finds no bound, and a side check has found
 //! witnesses for it.
 
+mod enlargement;
 mod growth;
 mod inequalities;
 mod initial_conditions;
-mod larger_instances;
 pub mod witnesses;
 
 use std::collections::BTreeSet;

@@ -262,7 +262,7 @@ fn an_assumption_that_larger_sets_falsify_bounds_the_scope() {
     assert_eq!(json_report(&folder)["checks"].as_array().and_then(|it| it.last()), Some(&check));
 
     let unconfigured = model("pairs", &parts, "");
-    assert_caveat(&unconfigured, "the check `larger-sizes` was not run");
+    assert_verdict(&unconfigured, 0, "only for bounded `Node`");
     assert_eq!(json_report(&unconfigured)["theorems"][0]["scope"], "bounded");
 }
 

@@ -17,10 +17,12 @@ use lang::typed::{Expr, ExprKind, Fact, ImplicitAssumptionKind, Module};
 use problem::statement_form::StatementForm;
 use resources::usage::timed;
 use vcgen::expr::visit_reachable;
+use verdict::wording::listed;
 
-use crate::model::larger_models::LargerModels;
 use crate::run::Run;
-use crate::scope::{Scopes, initial_conditions, larger_instances};
+use crate::scope::enlargement::configured::OfModel;
+use crate::scope::enlargement::sorted::OfInstance;
+use crate::scope::{Scopes, enlargement, initial_conditions};
 use crate::statuses::checks::{CheckKind, CheckResult, Failure, SideCheck};
 
 /// No instance beyond a larger number could be evaluated.
@@ -138,11 +140,17 @@ fn check_group(run: &Run, scopes: &Scopes<'_>, group: &TheoremGroup, stop: &Stop
     // The model of a theorem has only its first premise.
     let form_of = |fact: usize| run.problem.statement_forms.get(&program.module.facts[fact].name);
     let model = model.filter(|_| !form_of(last.fact).is_some_and(StatementForm::has_several_premises));
-    let mut checks = match model
-        .and_then(|model| LargerModels::new(model, specification.map(|_| last.theorem), stop))
+    let of_model = model.and_then(|model| OfModel::new(model, specification.map(|_| last.theorem), stop));
+    let mut checks = if let Some(mut neighbors) = of_model {
+        enlargement::check(&mut neighbors, &claims, bound, stop)
+    } else if let Some(mut neighbors) =
+        OfInstance::new(&program.module_with_locals(), specification, bound.literal, stop)
     {
-        Some(larger) => larger.check(&claims, bound),
-        None => larger_instances::check(&program.module_with_locals(), specification, &claims, bound, stop),
+        enlargement::check(&mut neighbors, &claims, bound, stop)
+    } else {
+        let constants = Claim::constants_of(&claims);
+        let reason = format!("no instance was found in which {} could be enlarged", listed(&constants));
+        vec![Claim::check_of(&claims, &constants, CheckResult::NotRun(reason))]
     };
 
     if let Some(number) = literals(&program.module, &conditions).last().filter(|it| **it > MAX_LITERAL) {

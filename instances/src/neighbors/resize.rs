@@ -3,6 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sampling::Twins;
+
+use super::Values;
 use crate::backend::Value;
 
 /// The largest set or domain that is built.
@@ -48,6 +51,67 @@ pub fn resized(value: &Value, wanted: i64) -> Option<Value> {
             extended(pairs, &resized_list(&keys, wanted)?, |last, _| Some(last.clone()))
         }
         Value::Bool(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => None,
+    }
+}
+
+/// All values after some constants have grown to these sizes by [twins](Twins) of their greatest elements. A constant
+/// without a model value or a string is only [`resized`].
+pub fn with_twins(
+    values: &Values,
+    sizes: &BTreeMap<&String, i64>,
+    keeps_smaller_sets: bool,
+) -> Option<Values> {
+    let mut values = values.clone();
+    for (name, wanted) in sizes {
+        let value = &values[*name];
+        let n_missing = usize::try_from(wanted - size(value)).unwrap_or(0);
+        if n_missing == 0 {
+            continue;
+        }
+
+        let mut own = BTreeSet::new();
+        if let Value::Function(pairs) = value {
+            pairs.iter().for_each(|(argument, _)| collect_scalars(argument, &mut own));
+        } else {
+            collect_scalars(value, &mut own);
+        }
+        // A number is rarely just a name.
+        let Some(original) = own.into_iter().rfind(|it| !matches!(it, Value::Int(_))) else {
+            values.insert((*name).clone(), resized(value, *wanted)?);
+            continue;
+        };
+
+        let mut used = BTreeSet::new();
+        values.values().for_each(|it| collect_scalars(it, &mut used));
+        let fresh = (1..).map_while(|offset| successor(&original, offset)).filter(|it| !used.contains(it));
+        let new = fresh.take(n_missing.min(MAX_MEMBERS)).collect();
+        let twins = Twins { original, new, keeps_smaller_sets };
+        for value in values.values_mut() {
+            let extended = twins.extended(value)?;
+            if extended != *value {
+                *value = sorted(extended);
+            }
+        }
+    }
+    sizes.iter().all(|(name, wanted)| size(&values[*name]) >= *wanted).then_some(values)
+}
+
+/// The name of the model value that one with this name is a [`successor`] of, if it may be one.
+pub fn predecessor(name: &str) -> Option<&str> {
+    let (before, offset) = name.rsplit_once('x')?;
+    offset.parse::<u32>().is_ok().then_some(before)
+}
+
+/// A value with its members and arguments in order, each once.
+fn sorted(value: Value) -> Value {
+    match value {
+        Value::Set(members) => set(members.into_iter().map(sorted)),
+        Value::Function(pairs) => {
+            let pairs: BTreeMap<_, _> =
+                pairs.into_iter().map(|(key, it)| (sorted(key), sorted(it))).collect();
+            Value::Function(Vec::from_iter(pairs))
+        }
+        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => value,
     }
 }
 

@@ -19,7 +19,7 @@ use lang::typed::ConstantId;
 use crate::value::Value;
 
 pub use arbitrary::Arbitrary;
-pub use enumerate::{EnumeratedInstance, Sizes, instances, instances_until};
+pub use enumerate::{EnumeratedInstance, Sizes, assumed_conjuncts, instances, instances_until};
 pub use random::{N_FRESH_IDS, instance_with_fresh_ids, random_instance};
 
 /// A finite instance of a module.

@@ -1,6 +1,6 @@
-//! `sampling`: random walks and mutations in a finite instance, with or without sorts.
+//! `sampling`: random walks, mutations and enlargement in a finite instance, with or without sorts.
 //!
-//! A [`Swarm`] walks in any [`Space`], and a [`Mutator`] changes any [`Compound`] values. The model checker's values are
+//! A [`Swarm`] walks in any [`Space`], and a [`Mutator`] and [`Twins`] change any [`Compound`] values. The model checker's values are
 //! both, and `eval` adds those with sorts. The searches for violations and for counterexamples to induction use the
 //! former, and so need neither sorts nor a solver:
 //!
@@ -23,6 +23,7 @@ mod shrinking;
 mod space;
 mod support;
 mod swarm;
+mod twins;
 
 pub use self::dice::Dice;
 pub use self::formulas::{Formula, Formulas};
@@ -35,6 +36,7 @@ pub use self::samples::{Samples, WalkLimits};
 pub use self::space::{Compound, Interner, Parts, Space};
 pub use self::support::SupportSearch;
 pub use self::swarm::Swarm;
+pub use self::twins::Twins;
 
 /// The values of the variables, in the order of their declarations.
 pub type State = Vec<checker::Handle>;

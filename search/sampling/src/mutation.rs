@@ -265,7 +265,7 @@ pub fn without_one_member<V: Compound>(value: &V) -> Vec<V> {
         copy
     };
     let (is_set, parts): (bool, Vec<V>) = value.clone().with_parts(|parts| {
-        (matches!(parts, Parts::Members(_)), each_part(parts).into_iter().map(|it| it.1.clone()).collect())
+        (matches!(parts, Parts::Members(_)), parts.values().into_iter().map(|it| it.clone()).collect())
     });
 
     let mut all = Vec::new();
@@ -278,7 +278,7 @@ pub fn without_one_member<V: Compound>(value: &V) -> Vec<V> {
     }
     for (position, part) in parts.iter().enumerate() {
         for smaller in without_one_member(part) {
-            all.push(edited(&|parts| each_part(parts)[position].1.clone_from(&smaller)));
+            all.push(edited(&|parts| parts.values()[position].clone_from(&smaller)));
         }
     }
     all

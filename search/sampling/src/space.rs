@@ -97,3 +97,15 @@ pub enum Parts<'a, V> {
     /// A hash of the shape of a record or a tuple, and its fields.
     Fields(u64, Vec<&'a mut V>),
 }
+
+impl<'a, V> Parts<'a, V> {
+    /// The members, results or fields.
+    pub(crate) fn values(self) -> Vec<&'a mut V> {
+        match self {
+            Self::None => Vec::new(),
+            Self::Members(members) => members.iter_mut().collect(),
+            Self::Results(pairs) => pairs.iter_mut().map(|(_, result)| result).collect(),
+            Self::Fields(_, fields) => fields,
+        }
+    }
+}

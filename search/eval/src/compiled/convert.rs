@@ -11,6 +11,7 @@ use checker::Value as Plain;
 use lang::ids::IdVec;
 use lang::sort::{RecordSort, Sort, SortId, VARIANT};
 use lang::typed::Module;
+use sampling::Twins;
 
 use crate::instance::{Choices, Constant, Instance};
 use crate::search::Trace;
@@ -120,6 +121,48 @@ impl<'m> Converter<'m> {
             _ => None,
         };
         typed(self.names.module(), value, sort, &mut atom)
+    }
+
+    /// An instance with other values of some constants, and the names of its elements. A new model value becomes a new
+    /// element. To the operators and infinite values, that is a [twin](Twins) of the one that `predecessor` leads to.
+    pub fn with_constants(
+        &self,
+        instance: &Instance,
+        changed: &BTreeMap<String, Plain>,
+        predecessor: fn(&str) -> Option<&str>,
+    ) -> Option<(Instance, Names<'m>)> {
+        let module = self.names.module();
+        let mut elements = self.names.elements().clone();
+        let mut instance = instance.clone();
+        for (id, symbol) in module.constants.iter_enumerated() {
+            if let Some(value) = changed.get(&symbol.name) {
+                let value =
+                    typed(module, value, &symbol.sort, &mut |it, sort| element(&mut elements, it, sort))?;
+                instance.constants[id] = Constant::Value(value);
+            }
+        }
+
+        for (sort, old) in self.names.elements().iter_enumerated() {
+            let mut by_original: BTreeMap<u32, Vec<Value>> = BTreeMap::new();
+            for (number, name) in (0..).zip(&elements[sort]).skip(old.len()) {
+                let mut earlier = std::iter::successors(predecessor(name), |it| predecessor(it));
+                if let Some(original) = earlier.find_map(|name| old.iter().position(|it| it == name)) {
+                    by_original
+                        .entry(original.try_into().ok()?)
+                        .or_default()
+                        .push(Value::Element(sort, number));
+                }
+            }
+            for (original, new) in by_original {
+                let twins =
+                    Twins { original: Value::Element(sort, original), new, keeps_smaller_sets: false };
+                for id in module.constants.ids() {
+                    instance.constants[id] = with_twins(&instance.constants[id], &twins)?;
+                }
+            }
+        }
+        instance.sizes = sizes(&elements);
+        Some((instance, Names::with_element_names(module, elements)))
     }
 
     /// The states of a trace with their sorts.
@@ -232,23 +275,49 @@ pub fn configured_instance<'m>(
 ) -> Result<(Instance, Names<'m>), &'m str> {
     let mut elements: IdVec<SortId, Vec<String>> =
         module.sorts.uninterpreted.iter().map(|_| Vec::new()).collect();
-    let mut atom = |value: &Plain, sort: &Sort| {
-        let (Plain::Model(name), Sort::Uninterpreted(id)) = (value, sort) else { return None };
-        let names = &mut elements[*id];
-        let element = names.iter().position(|known| known == name).unwrap_or_else(|| {
-            names.push(name.clone());
-            names.len() - 1
-        });
-        Some(Value::Element(*id, element.try_into().ok()?))
-    };
+    let mut atom = |value: &Plain, sort: &Sort| element(&mut elements, value, sort);
     let constant = |symbol: &'m lang::typed::Symbol| {
         let value = values.get(&symbol.name).and_then(|value| typed(module, value, &symbol.sort, &mut atom));
         value.map(Constant::Value).ok_or(symbol.name.as_str())
     };
     let constants = module.constants.iter().map(constant).collect::<Result<_, _>>()?;
-    let sizes = elements.iter().map(|names| u32::try_from(names.len().max(1)).unwrap_or(u32::MAX)).collect();
+    let sizes = sizes(&elements);
     Ok((
         Instance { sizes, constants, integers, large_integers: Vec::new(), choices: Choices::default() },
         Names::with_element_names(module, elements),
     ))
+}
+
+/// A constant with some twins, if it is one that has no finite value.
+fn with_twins(constant: &Constant, twins: &Twins<Value>) -> Option<Constant> {
+    Some(match constant {
+        Constant::Value(value) if value.is_finite() => constant.clone(),
+        Constant::Value(value) => Constant::Value(twins.extended(value)?),
+        Constant::Operator { entries, otherwise } => {
+            let mut all = BTreeMap::new();
+            for (arguments, result) in entries {
+                let result = twins.extended(result)?;
+                for copy in twins.copies(&Value::Tuple(arguments[..].into()))? {
+                    let Value::Tuple(arguments) = copy else { return None };
+                    all.insert(arguments.to_vec(), result.clone());
+                }
+            }
+            Constant::Operator { entries: all, otherwise: twins.extended(otherwise)? }
+        }
+    })
+}
+
+/// The element that a model value stands for. An unknown one is added to the names of its sort.
+fn element(elements: &mut IdVec<SortId, Vec<String>>, value: &Plain, sort: &Sort) -> Option<Value> {
+    let (Plain::Model(name), Sort::Uninterpreted(id)) = (value, sort) else { return None };
+    let names = &mut elements[*id];
+    let element = names.iter().position(|known| known == name).unwrap_or_else(|| {
+        names.push(name.clone());
+        names.len() - 1
+    });
+    Some(Value::Element(*id, element.try_into().ok()?))
+}
+
+fn sizes(elements: &IdVec<SortId, Vec<String>>) -> IdVec<SortId, u32> {
+    elements.iter().map(|names| u32::try_from(names.len().max(1)).unwrap_or(u32::MAX)).collect()
 }

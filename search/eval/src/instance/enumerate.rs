@@ -14,7 +14,7 @@ use std::ops::RangeInclusive;
 use lang::ids::IdVec;
 use lang::sort::{Sort, SortId};
 use lang::typed::walk::reachable_constants;
-use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, distinct_constants};
+use lang::typed::{ConstantId, Expr, ExprKind, Fact, FactKind, Module, distinct_constants};
 
 use super::candidates::ValueEnumerator;
 use super::{Choices, Constant, Instance};
@@ -70,6 +70,17 @@ impl Sizes {
             sizes
         });
         Self { members, integers, given: BTreeMap::new() }
+    }
+
+    /// The same sizes, where each constant set of elements has all members of its sort.
+    #[must_use]
+    pub fn with_full_sets(mut self, module: &Module) -> Self {
+        for (sort, size) in self.members.iter_enumerated() {
+            let full = Constant::Value(Value::set((0..*size).map(|it| Value::Element(sort, it))));
+            let sets = sets_of(module, sort).filter(|it| argument_sorts(module, *it).is_none());
+            self.given.extend(sets.map(|it| (it, full.clone())));
+        }
+        self
     }
 }
 
@@ -132,14 +143,19 @@ fn is_full(module: &Module, sizes: &Sizes, instance: &Instance) -> bool {
     })
 }
 
-/// The constants that are sets of elements of a sort.
+/// The constants that are sets of elements of a sort, or operators whose results are.
 fn sets_of(module: &Module, sort: SortId) -> impl Iterator<Item = ConstantId> {
     let is_set = move |of: &Sort| matches!(of, Sort::Set(element) if **element == Sort::Uninterpreted(sort));
     module.constants.iter_enumerated().filter(move |(_, constant)| is_set(&constant.sort)).map(|(id, _)| id)
 }
 
 fn has_full_size(constant: &Constant, members: u32) -> bool {
-    matches!(constant, Constant::Value(Value::Set(items)) if items.len() == members as usize)
+    let is_full = |value: &Value| matches!(value, Value::Set(items) if items.len() == members as usize);
+    match constant {
+        Constant::Value(value) => is_full(value),
+        Constant::Operator { entries, otherwise } if entries.is_empty() => is_full(otherwise),
+        Constant::Operator { entries, .. } => entries.values().any(is_full),
+    }
 }
 
 /// Enumerates the numbers of elements that each sort may need outside its constant sets, fewest first: up to
@@ -239,10 +255,7 @@ impl<'m> InstanceSearch<'m> {
             large_integers: Vec::new(),
             choices: Choices::default(),
         };
-        let mut conjuncts = Vec::new();
-        for (_, statement) in assumptions(module) {
-            collect_conjuncts(module, statement, &mut conjuncts);
-        }
+        let conjuncts: Vec<&Expr> = assumed_conjuncts(module).into_iter().map(|(_, it)| it).collect();
         let mut defined = definitions(&conjuncts);
         let order = assignment_order(module, &sizes.given, &mut defined);
         let mut checks: BTreeMap<ConstantId, Vec<&Expr>> = BTreeMap::new();
@@ -447,6 +460,17 @@ fn assumptions(module: &Module) -> Vec<(usize, &Expr)> {
         .filter(|(_, fact)| matches!(fact.kind, FactKind::Assumption | FactKind::Axiom))
         .map(|(position, fact)| (position, &fact.statement))
         .collect()
+}
+
+/// The conjuncts of the assumptions and axioms, each with its fact.
+pub fn assumed_conjuncts(module: &Module) -> Vec<(&Fact, &Expr)> {
+    let mut all = Vec::new();
+    for (position, statement) in assumptions(module) {
+        let mut conjuncts = Vec::new();
+        collect_conjuncts(module, statement, &mut conjuncts);
+        all.extend(conjuncts.into_iter().map(|it| (&module.facts[position], it)));
+    }
+    all
 }
 
 /// Collects the conjuncts of a formula, also inside definitions without parameters.
