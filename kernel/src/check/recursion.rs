@@ -35,6 +35,11 @@ impl<'a> Checker<'a> {
         self.definition(DefId::from_index(index))
     }
 
+    /// The names of all recursive definitions, with those that the formulas of a certificate bring in.
+    pub fn recursive_names(&self) -> IndexSet<String> {
+        self.loaded.module.defs.iter().filter(|it| it.recursive).map(|it| it.name.clone()).collect()
+    }
+
     /// The goals of a step with the rule `signature`, as those of the only conjunct of an induction.
     pub fn signature_goals(&mut self, step: &Step) -> Result<Induction, String> {
         self.signature(step).map(|(goals, _)| goals)

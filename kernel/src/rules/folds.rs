@@ -8,7 +8,7 @@ mod traversal;
 
 use indexmap::IndexMap;
 
-use self::join::Join;
+use self::join::{Join, accumulated};
 use self::traversal::Traversal;
 use super::selections::selection_laws;
 use super::sums::sum_laws;
@@ -30,10 +30,11 @@ use crate::term::{Op, SetOp, Term};
 /// 1. The body is `IF done THEN base ELSE step`, or has these branches the other way around. For one parameter
 ///    `p` and some term `next`, the test `done` and `next` are those of a [`Traversal`].
 /// 2. In each of its cases, the step [joins](Join::piece) a piece to the call that has `next` for `p`, and all
-///    other parameters unchanged.
-/// 3. The piece has no recursive call, and mentions `p` only through the current item.
+///    other parameters unchanged. In an operator whose base is another parameter, the *accumulator*, each case may
+///    instead be that call with the piece [added to the accumulator](accumulated).
+/// 3. The piece has no recursive call and no accumulator, and mentions `p` only through the current item.
 /// 4. The base has no recursive call, and does not mention `p`.
-/// 5. The guard of the traversal has no recursive call.
+/// 5. The guard of the traversal has no recursive call and no accumulator.
 /// 6. Pieces that are concatenated are joined on the side that keeps the elements in increasing order.
 /// 7. For a function `f[p \in S] == ...`, the domain `S` does not mention `f`.
 /// 8. For a function, the recursion ends within `S` from every member: `S` is `SUBSET T` for a finite `T`, or
@@ -50,7 +51,8 @@ use crate::term::{Op, SetOp, Term};
 /// Suppose that the guard holds and the set is finite. Each step removes one element and keeps the guard, and
 /// `done` is true exactly when none is left. There is no other recursive call, so the recursion ends, and the
 /// defining equation holds. The base and the piece of each element are the same at every depth, so by induction
-/// the value joins the base and all pieces, which is all that the laws need. A function has its equation only if
+/// the value joins the base and all pieces, which is all that the laws need. An accumulator holds the first base plus the
+/// pieces so far, and the laws of sums assume that all these are integers. A function has its equation only if
 /// that has a solution on the whole domain, which side condition 8 ensures. The definition holds in every state,
 /// so the laws hold for all values of the state variables too.
 pub(crate) fn fold_laws(call: &Term, params: &[Term], body: &Term, is_function: bool) -> Vec<Statement> {
@@ -140,13 +142,22 @@ impl Fold {
             // Side condition 1: any closed subterm of the step may turn out to be `next`.
             let Some(traversal) = Traversal::of(param, &is_done, &next, &element) else { continue };
             // Side condition 2: the call differs from `value` only in `param`.
-            let Some(piece) = join.piece(step, &replace(value, param, &next)) else { continue };
+            let call = replace(value, param, &next);
+            let may_accumulate = join == Join::Add && value.op == *operator && variables.contains(base);
+            let (piece, accumulator) = match join.piece(step, &call) {
+                Some(piece) => (piece, None),
+                None if may_accumulate && let Some(piece) = accumulated(step, &call, base) => {
+                    (piece, Some(base))
+                }
+                None => continue,
+            };
             let piece = replace(&piece, &traversal.current, &placeholder);
+            let changes = |term: &Term| accumulator.is_some_and(|it| term.subterms().contains(it));
 
             // Side conditions 3 and 4: the piece and the base are the same at every depth.
-            let are_fixed = is_fixed(&piece) && is_fixed(base);
+            let are_fixed = is_fixed(&piece) && !changes(&piece) && is_fixed(base);
             // Side condition 5: the bound of a count is not computed by the recursion.
-            let has_plain_guard = !mentions(&traversal.guard, operator);
+            let has_plain_guard = !mentions(&traversal.guard, operator) && !changes(&traversal.guard);
             // Side condition 6: only addition may ignore the order.
             let keeps_order = join == Join::Add || traversal.side == Some(join);
             if are_fixed && has_plain_guard && keeps_order {
@@ -198,7 +209,7 @@ impl Fold {
 
 /// Some laws of a fold, which a hint selects together.
 pub(super) struct Laws {
-    /// The first word of their name: `sum`, `order`, `update` or `selection`.
+    /// The first word of their name: `sum`, `order`, `product`, `update` or `selection`.
     pub(super) kind: &'static str,
     /// The laws, each made by [`law`].
     pub(super) formulas: Vec<Term>,

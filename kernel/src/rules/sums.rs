@@ -26,7 +26,7 @@ use crate::term::{Op, SetOp, Term};
 ///
 /// # Conclusion
 ///
-/// [`Sum::is_number`] and [`Sum::is_bounded`] hold of any call. [`Sum::differs_little`], [`Sum::is_shifted`]
+/// [`Sum::is_number`], [`Sum::is_bounded`] and [`Sum::is_within_products`] hold of any call. [`Sum::differs_little`], [`Sum::is_shifted`]
 /// and [`Sum::is_at_most`] hold of any two calls, and [`Sum::differs_at`] does for any value too.
 /// [`union_law`] and [`tail_law`] are about calls whose sets have a certain form.
 ///
@@ -45,6 +45,7 @@ pub(super) fn sum_laws(fold: &Fold) -> Vec<Laws> {
     let mut laws = vec![
         Laws { kind: "sum", formulas: vec![of_one(first.is_number()), of_two(are_related)] },
         Laws { kind: "order", formulas: vec![of_one(first.is_bounded()), of_two(first.is_at_most(&second))] },
+        Laws { kind: "product", formulas: vec![of_one(first.is_within_products())] },
     ];
 
     laws[0].formulas.extend(union_law(fold).into_iter().chain(tail_law(fold)));
@@ -165,6 +166,22 @@ impl Sum {
         let total = self.total();
         let bounds = and([order(&int(0), &total), self.all(|x| order(&self.summand(x), &total))]);
         implies(&self.all(|x| order(&int(0), &self.summand(x))), bounds)
+    }
+
+    /// Its greatest summand times the size of the set exceeds the total by at least what any one summand lacks. Likewise for
+    /// the least summand. A finite set of integers has both, unless it is empty.
+    fn is_within_products(&self) -> Term {
+        let has_extreme = |order: fn(&Term, &Term) -> Term| {
+            binder(Op::Exists, &self.fold.set, |extreme| {
+                let bound = self.summand(extreme);
+                let product = arithmetic("*", &unary(Op::Cardinality, &self.fold.set), &bound);
+                self.all(|x| {
+                    let leveled = arithmetic("+", &self.total(), &arithmetic("-", &bound, &self.summand(x)));
+                    and([order(&self.summand(x), &bound), order(&leveled, &product)])
+                })
+            })
+        };
+        or([self.all(|_| truth(false)), and([has_extreme(at_most), has_extreme(|a, b| at_most(b, a))])])
     }
 
     /// If all summands equal that of some member, the total is that summand times the size of the set.

@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, Answer, GoalView, Hypothesis, Role};
-use untyped::symbols::{EQUATION, IMAGE, LISTING, is_law_of_order, is_typing, symbols};
+use untyped::symbols::{
+    EQUATION, IMAGE, LISTING, PRODUCT, is_idle_product_law, is_law_of_order, is_typing, symbols,
+};
 
 use crate::cores::{Citations, Cores, are_related, definition, have_same_position};
 
@@ -36,7 +38,8 @@ impl Advisor for Repetition<'_> {
         let attempt = |triggers, is_added: &dyn Fn(&Hypothesis) -> bool| {
             let is_used = |it: &&&Hypothesis| {
                 let is_offered = it.role == Role::Constant || is_added(it);
-                hint.using.contains(&it.name) || (is_offered && !it.name.starts_with(EQUATION))
+                let is_costly = it.name.starts_with(EQUATION) || it.name.starts_with(PRODUCT);
+                hint.using.contains(&it.name) || (is_offered && !is_costly)
             };
             let using: BTreeSet<String> =
                 goal.hypotheses.iter().filter(is_used).map(|it| it.name.clone()).collect();
@@ -148,8 +151,8 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 31] = [
     (Selection::Near, Tactic::Members, [9, 9], 1_000),
     (Selection::Core, Tactic::Pairs, [18, 18], 500),
     (Selection::Core, Tactic::Models, [16, 16], 300),
-    (Selection::Before, Tactic::Plain, [4, 12], 6_000),
     (Selection::Before, Tactic::Guided, [0, 0], 1_000),
+    (Selection::Before, Tactic::Plain, [4, 12], 6_000),
     (Selection::Core, Tactic::Guards, [6, 40], 1_500),
     (Selection::Core, Tactic::Guards, [20, 20], 2_000),
     (Selection::Typed, Tactic::Plain, [6, 40], 3_000),
@@ -289,8 +292,10 @@ fn is_about_recursion(hypothesis: &Hypothesis) -> bool {
 /// The symbol of that definition.
 fn recursion_of(hypothesis: &Hypothesis) -> Option<String> {
     let name = hypothesis.name.trim_suffix('\'');
-    let recursive =
-        ["sum ", "update ", "selection "].iter().find_map(|it| name.strip_prefix(it)).unwrap_or(name);
+    let recursive = ["sum ", "update ", "selection ", PRODUCT]
+        .iter()
+        .find_map(|it| name.strip_prefix(it))
+        .unwrap_or(name);
     Some(format!("recursive {recursive}")).filter(|it| symbols(&hypothesis.formula).contains(it))
 }
 
@@ -339,7 +344,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         let is_recursion = is_about_recursion(hypothesis);
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
-            _ if name.starts_with(EQUATION) => false,
+            _ if name.starts_with(EQUATION) || is_idle_product_law(name, goal.formula) => false,
             // Each unfolding of a sum gives its laws further terms.
             _ if selection < Selection::Slice && sums.contains(name) => false,
             Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",

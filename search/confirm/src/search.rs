@@ -89,6 +89,14 @@ fn formulas(outline: &Outline) -> Vec<String> {
     outline.added_sums.iter().map(|(_, definition)| definition).chain(all).cloned().collect()
 }
 
+/// The name of a definition without the operators that it was copied for: `SelectSeq.F` for `SelectSeq[IsEven].F`.
+fn template(name: &str) -> String {
+    match name.split_once('[').zip(name.rsplit_once(']')) {
+        Some(((before, _), (_, after))) => format!("{before}{after}"),
+        None => name.to_owned(),
+    }
+}
+
 /// The state of the search in one module.
 struct Search<'a, 'k> {
     checker: &'a mut Checker<'k>,
@@ -131,6 +139,19 @@ impl Search<'_, '_> {
                 || measures.iter().any(|measure| {
                     self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
                 });
+        }
+
+        // A definition is copied for each operator that it is passed, and the copy for an inferred formula is named anew.
+        let names = self.checker.recursive_names();
+        let renamed: BTreeSet<String> = outline
+            .recursions
+            .iter()
+            .filter(|(name, _)| !names.contains(name))
+            .map(|(name, _)| template(name))
+            .collect();
+        let is_known = |name: &String| outline.recursions.iter().any(|(known, _)| known == name);
+        for name in names.iter().filter(|name| !is_known(name) && renamed.contains(&template(name))) {
+            let _ = self.step(name, Rule::Sum, &[], brief);
         }
 
         for (name, formulas) in &outline.postconditions {

@@ -9,7 +9,7 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
-use crate::symbols::{EQUATION, LISTING, is_law_of_order, symbols, variables};
+use crate::symbols::{EQUATION, LISTING, PRODUCT, is_idle_product_law, is_law_of_order, symbols, variables};
 use crate::thresholds::is_intersection_law;
 
 /// The most clauses in one query.
@@ -151,6 +151,8 @@ const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
     usual(Effort::Proposed, Selection::Types, 50_000),
     usual(Effort::Proposed, Selection::Clauses, 150_000),
+    // A clause may be inductive only together with the properties that need it.
+    usual(Effort::Proposed, Selection::All, 150_000),
 ];
 
 impl Stage {
@@ -260,6 +262,7 @@ impl Selector<'_> {
         }
 
         let mut attempt = with_facts(stage, mentioned, context, self.axioms, self.withheld);
+        attempt.using.retain(|it| !is_idle_product_law(it, self.induction.formula(goal)));
         attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
 
         // A step preserves an equation between sums by their laws of equality, which those of order only crowd out.
@@ -489,7 +492,12 @@ pub(crate) fn law_attempts(
         .chain([induction.formula(goal)]);
     let mentioned: BTreeSet<String> = own.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
     let stages: &[Stage] = if rule == Rule::Law { &[STATED] } else { &[CLAUSES, ALL, GUIDED_ALL] };
-    stages.iter().map(|stage| with_facts(*stage, mentioned.clone(), context, axioms, withheld)).collect()
+    let attempt = |stage: &Stage| {
+        let mut attempt = with_facts(*stage, mentioned.clone(), context, axioms, withheld);
+        attempt.using.retain(|it| !it.starts_with(PRODUCT));
+        attempt
+    };
+    stages.iter().map(attempt).collect()
 }
 
 /// An attempt with the facts and axioms about some symbols.

@@ -15,6 +15,12 @@ pub const LISTING: &str = "listing";
 /// The symbol of a set `{e : x \in S}`.
 pub const IMAGE: &str = "image";
 
+/// The symbol of a product with the size of a set.
+const MULTIPLE_OF_SIZE: &str = "multiple of a size";
+
+/// The start of the name of the law that bounds a sum by products.
+pub const PRODUCT: &str = "product ";
+
 /// The start of the name of a recursion's defining equation. That is a matching loop, which only a guided query survives.
 pub const EQUATION: &str = "equation of ";
 
@@ -43,6 +49,9 @@ fn symbol_name(term: &Term) -> Option<String> {
         {
             LISTING.to_owned()
         }
+        Op::Arithmetic("*") if term.args.iter().any(|it| it.op == Op::Cardinality) => {
+            MULTIPLE_OF_SIZE.to_owned()
+        }
         Op::Arithmetic("^") => "^".to_owned(),
         Op::Arithmetic("mod") if !matches!(term.args[1].op, Op::Int(_)) => "%".to_owned(),
         _ => return None,
@@ -67,4 +76,9 @@ pub fn variables(formula: &Term) -> BTreeSet<usize> {
 /// Whether a hypothesis with this name is a law that compares sums. Such laws are costly, and few steps need them.
 pub fn is_law_of_order(name: &str) -> bool {
     name.starts_with("order ")
+}
+
+/// Whether a hypothesis with this name bounds a sum by products, although the goal has none. That law is not linear.
+pub fn is_idle_product_law(name: &str, goal: &Term) -> bool {
+    name.starts_with(PRODUCT) && !symbols(goal).contains(MULTIPLE_OF_SIZE)
 }

@@ -1,13 +1,15 @@
 //! Recognizes how the step of a fold joins a piece to the result of its recursive call.
 
 use crate::binding::open;
-use crate::logic::{apply, arithmetic, at_most, binder, equal, int, make, range, sequence, unary};
+use crate::logic::{
+    apply, arithmetic, at_most, binder, equal, int, is_integer, make, range, sequence, unary,
+};
 use crate::term::{Op, Term};
 
 /// How a step joins its piece to the result of its call.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Join {
-    /// `piece + call` or `call + piece`
+    /// `piece + call` or `call + piece`, or `call - x` for the piece `0 - x`
     Add,
     /// `call \o piece`, or `Append(call, item)` for the piece `<<item>>`
     Append,
@@ -32,6 +34,11 @@ impl Join {
             }
             (Self::Add, Op::Arithmetic("+"), [added, rest] | [rest, added]) if rest == call => {
                 Some(added.clone())
+            }
+            (Self::Add, Op::Arithmetic("-"), [rest, taken]) if rest == call => {
+                // `0 - x` might be an integer where `x` is none, and `rest - x` then has no known value.
+                let negated = arithmetic("-", &int(0), taken);
+                Some(make(Op::If, vec![is_integer(taken), negated, taken.clone()]))
             }
             (Self::Append | Self::Prepend, Op::Function, _) => self.concatenated_piece(step, call),
             _ => None,
@@ -63,6 +70,20 @@ impl Join {
         }
         None
     }
+}
+
+/// What `step` adds to the `accumulator`; `None` unless each of its cases is `call` with such a sum in the place of that.
+pub(super) fn accumulated(step: &Term, call: &Term, accumulator: &Term) -> Option<Term> {
+    if let (Op::If, [condition, then, otherwise]) = (&step.op, &step.args[..]) {
+        let then = accumulated(then, call, accumulator)?;
+        let otherwise = accumulated(otherwise, call, accumulator)?;
+        return Some(make(Op::If, vec![condition.clone(), then, otherwise]));
+    }
+    let position = call.args.iter().position(|it| it == accumulator)?;
+    let mut expected = call.args.to_vec();
+    expected[position] = step.args.get(position)?.clone();
+    let is_call = step.op == call.op && step.args[..] == expected[..];
+    Join::Add.piece(&expected[position], accumulator).filter(|_| is_call)
 }
 
 /// The expansion of `Append(front, item)`.
