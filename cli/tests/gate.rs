@@ -8,9 +8,9 @@ use crate::program::{SOUND, assert_output, command_in, empty_folder, fresh_comma
 pub(crate) const HALF_CONFIRMED: &str = "---- MODULE Example ----
 EXTENDS Integers, Sequences
 LEMMA Plain == 1 < 2
-RECURSIVE Add(_, _)
-Add(s, sum) == IF s = <<>> THEN sum ELSE Add(Tail(s), sum + Head(s))
-LEMMA Hard == \\A s \\in Seq(Nat) : Add(s, 0) >= 0
+RECURSIVE Scale(_, _)
+Scale(s, n) == IF s = <<>> THEN n ELSE Scale(Tail(s), n * Head(s))
+LEMMA Hard == \\A s \\in Seq(Nat) : Scale(s, 0) >= 0
 ====
 ";
 
@@ -211,7 +211,7 @@ fn a_predicate_that_is_an_invariant_and_a_property_is_one_theorem() {
 
 #[test]
 fn a_written_proof_is_confirmed_only_with_the_theorems_that_it_cites() {
-    let corollary = "LEMMA Corollary == Add(<<>>, 0) >= 0 \\/ <<>> \\notin Seq(Nat)\n<1> QED BY Hard\n====";
+    let corollary = "LEMMA Corollary == Scale(<<>>, 0) >= 0 \\/ <<>> \\notin Seq(Nat)\n<1> QED BY Hard\n====";
     let folder = project("corollary", &[("Example.tla", &HALF_CONFIRMED.replace("====", corollary))]);
     let text =
         assert_output(&mut command_in(&folder, "Example.tla --require-steps"), 3, "Hard: not confirmed");
