@@ -181,3 +181,89 @@ THEOREM \A a, b \in Int : Even(a) => Even(a * b * b)
 <1> QED BY <1>3 DEF Even";
     assert_eq!(run_on("steps", body, "", &["try", "M"]).0, 0);
 }
+
+const FRAGMENT: &str = r#"\* A helper.
+Busy(c) == pc[c] # "idle"
+(* No two clients
+   share a ticket. *)
+Distinct == \A c, d \in Client : c # d /\ Busy(c) /\ Busy(d) => ticket[c] # ticket[d]
+\* Each ticket is issued.
+/\ \A c \in Client : Busy(c) => ticket[c] < next
+Critical == {c \in Client : pc[c] = "critical"}
+Turn ==
+  \A c \in Critical : ticket[c] = serving
+Wrong == next < 2
+"#;
+
+#[test]
+fn a_file_of_conjuncts_may_have_names_helpers_and_comments() {
+    let folder = tickets("fragment", TICKETS);
+    fs::write(folder.join("all"), FRAGMENT).unwrap();
+    let (code, text) = run_in(&folder, &["try", "Tickets", "--from", "all", "--all", "--write"]);
+    assert!(code == 1 && text.contains("Wrong: false") && text.contains("Distinct: proved"), "{text}");
+    assert!(text.ends_with("of 1 property and 4 conjuncts, 1 false, 4 proved; 1 caveat\n"), "{text}");
+
+    let written = fs::read_to_string(folder.join("Tickets.tla")).unwrap();
+    for part in ["share a ticket. *)\nDistinct ==", "is issued.\nConjunct1 == \\A", "== Turn\n", "A helper."]
+    {
+        assert!(written.contains(part), "{written}");
+    }
+    assert!(!written.contains("Wrong"), "{written}");
+
+    fs::remove_file(folder.join("Tickets.paxproof")).unwrap();
+    assert_eq!(run_in(&folder, &["Tickets", "--search", "0"]).0, 0);
+}
+
+#[test]
+fn a_definition_cannot_bring_an_assumption() {
+    for item in
+        ["Helper(c) == TRUE ASSUME Client = {}", "Named == TRUE VARIABLE other", "Last == TRUE\n====\n"]
+    {
+        let (code, text) = run_in(&tickets("smuggled", TICKETS), &["try", "Tickets", item]);
+        assert!(code == 2 && text.contains("error[invalid-conjunct]"), "{item}: {text}");
+    }
+}
+
+#[test]
+fn a_false_liveness_theorem_has_its_trace() {
+    let body = "CONSTANT Worker VARIABLE done\n\
+                Spec == done = {} /\\ [][\\E w \\in Worker : done' = done \\cup {w}]_done\n\
+                Known == done \\subseteq Worker\nTHEOREM Ends == Spec => <>(done = Worker)";
+    let (code, text) =
+        run_on("lasso", body, "SPECIFICATION Spec CONSTANT Worker = {a} INVARIANT Known", &["try", "M"]);
+    assert!(code == 1 && text.contains("Ends: false") && text.contains("stuttering"), "{text}");
+}
+
+#[test]
+fn a_theorem_of_an_extended_module_is_named_if_it_fails() {
+    let base = "---- MODULE Base ----\nEXTENDS Naturals\nCONSTANTS Have, Limit\nVARIABLE x\n\
+                Spec == x = 0 /\\ [][x' \\in 0..Have]_x\nWithin == x \\in 0..Limit\n\
+                THEOREM Early == Spec => []Within\n====\n";
+    let model =
+        "---- MODULE M ----\nEXTENDS Base\nASSUME Have \\in Nat /\\ Limit \\in Nat /\\ Have <= Limit\n====\n";
+    let config = "SPECIFICATION Spec CONSTANTS Have = 3 Limit = 3 INVARIANT Within";
+    let folder = project("extended", &[("Base.tla", base), ("M.tla", model), ("M.cfg", config)]);
+    let (code, text) = run_in(&folder, &["try", "M"]);
+    assert!(code == 3 && text.contains("Early: not") && text.contains("Within: proved"), "{text}");
+}
+
+#[test]
+fn a_listed_member_is_not_taken_for_a_marker() {
+    let body = r#"CONSTANTS Site, None VARIABLE jobs
+Job == [site : Site \cup {None}, state : {<<"new", "old">>[i] : i \in 1..2}]
+Init == jobs = {}
+Next == \E j \in jobs \cup [site : Site, state : {"old"}] :
+  jobs' = jobs \cup {[site |-> None, state |-> "old"], [site |-> j.site, state |-> "new"]}
+Typed == jobs \in SUBSET Job"#;
+    let judge = |body: &str| {
+        let module = format!("---- MODULE M ----\nEXTENDS Integers\n{body}\n====\n");
+        let config = "INIT Init NEXT Next INVARIANT Typed CONSTANTS Site = {a} None = None";
+        let folder = project("listed", &[("M.tla", &module), ("M.cfg", config)]);
+        let (code, _) = run_in(&folder, &["try", "M", "--write"]);
+        (code, fs::read_to_string(folder.join("M.paxproof")).unwrap_or_default())
+    };
+    let (code, proof) = judge(body);
+    let cells: Vec<&str> = proof.lines().filter(|line| line.contains("\"step.")).collect();
+    assert!(code == 0 && !cells.is_empty() && cells.iter().all(|it| it.contains("\"simplify\"")), "{proof}");
+    assert_ne!(judge(&body.replace("j.site, state |-> \"new\"", "j.site, state |-> \"gone\"")).0, 0);
+}

@@ -38,6 +38,7 @@ mod one_search;
 mod options;
 mod program;
 mod progress;
+mod proof_file;
 mod readme;
 mod reconfiguration;
 mod releases;

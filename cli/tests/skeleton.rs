@@ -147,3 +147,25 @@ Few == 0..3
     let module = with_skeleton(&project("mode", &[("Squares.tla", module), ("Squares.cfg", config)]), &[]);
     assert!(module.contains("Hypotheses ==\n  /\\ Exact = TRUE\n"), "{module}");
 }
+
+#[test]
+fn an_open_step_has_its_place_and_its_own_attempts() {
+    let folder = squares("named", OPEN);
+    let (_, text) = run_in(&folder, &[&TRY[..], &["--format", "json"]].concat());
+    let report: Value = serde_json::from_str(&text).expect("JSON");
+    let line = OPEN.lines().position(|line| line.starts_with("Scale(")).expect("the action") + 1;
+    assert_eq!(report["open_steps"][0]["place"], format!("Squares.tla:{line}"), "{text}");
+
+    let id = report["open_steps"][0]["id"].as_str().expect("an id");
+    let (code, text) = run_in(&folder, &[&TRY[..], &["--only", id]].concat());
+    assert!(code == 3 && text.contains(&format!("  {id} at Squares.tla:{line}\n")), "{text}");
+    assert!(!text.contains("no open obligation matches"), "{text}");
+}
+
+#[test]
+fn a_saved_conjunct_stays_where_it_is() {
+    let saved = r"Conjunct1 == \A p \in Tile : \E k \in Nat : area[p] = k * k * 1";
+    let folder = squares("saved", &OPEN.replace("THEOREM", &format!("{saved}\nTHEOREM")));
+    assert!(with_skeleton(&folder, &[]).contains(saved));
+    assert_eq!(run_in(&folder, &["check", "Squares.tla"]).0, 0);
+}

@@ -19,6 +19,7 @@ use sorted_prover::solving::Solving;
 
 use crate::account::Account;
 use crate::families;
+use crate::kept::ProofFile;
 use crate::search::{self, Terms};
 use crate::strict::prove_strictly;
 
@@ -152,6 +153,8 @@ pub(crate) fn prove_within(problem: Problem, work: Duration, solving: &Solving<'
         selection: Selection::everything(),
         goals: None,
         conjectures: &[],
+        narrower_tables: &[],
+        proof_file: &ProofFile::default(),
         account: &Account::new(work),
         kept: Duration::ZERO,
         is_all_charged: true,

@@ -7,7 +7,8 @@
 //!
 //! Sound: each family has a pool of its own, and is judged with its own side checks. Only finished verdicts are
 //! combined, so no proof uses a fact of another family. A theorem without overrides says nothing about the configured
-//! model, so `prove` tries it only if the model check has explored all states of that model.
+//! model, so `prove` tries it only if the model check has explored all states of that model, or if `try` has kept a table
+//! for it.
 
 use sorted_prover::solving::Techniques;
 use std::collections::BTreeSet;
@@ -19,6 +20,7 @@ use audit::model::outcome::ModelOutcome;
 use audit::run::{Run, WiderProof, search_status};
 use audit::scope::Scopes;
 use instances::{CheckEnd, ConfiguredModel};
+use kernel::certificate::{Family, ModuleProof};
 use lang::diag::Severity;
 use problem::Problem;
 use problem::conjuncts::has_saved_conjuncts;
@@ -34,6 +36,7 @@ use verdict::obligation::VacuityVerdict;
 
 use crate::account::Account;
 use crate::driver::{Purpose, Request, check_model, prove_family};
+use crate::kept::{ProofFile, family};
 use crate::schedule::{ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY};
 use crate::search::Terms;
 
@@ -46,6 +49,7 @@ struct Families<'a> {
     withhold: &'a dyn Fn(&mut Run),
     account: &'a Account,
     written: OnceLock<CheckedProofs>,
+    proof_file: ProofFile,
     /// The work that the search for one family leaves to the next.
     for_further_family: Duration,
 }
@@ -68,12 +72,13 @@ struct Narrower {
     goals: BTreeSet<String>,
     /// The invariants that their proofs have needed. They are only candidates.
     conjectures: Vec<String>,
+    tables: Vec<ModuleProof>,
 }
 
 /// Checks the configured model briefly, and proves its families. `withhold` takes implicit assumptions from each
 /// run, and `finish` applies the last side checks to each that is reported.
 pub(crate) fn prove(
-    request: Request,
+    mut request: Request,
     selection: &Selection,
     solving: &Solving<'_>,
     withhold: &dyn Fn(&mut Run),
@@ -89,6 +94,9 @@ pub(crate) fn prove(
     };
     let account = Account::new(if has_conjuncts { usual + unit * FOR_CONJUNCTS / 100 } else { usual });
 
+    let uses_kernel = solving.has(Techniques::KERNEL);
+    let proof_file =
+        if uses_kernel { ProofFile::read(&mut request.decomposed.problem) } else { ProofFile::default() };
     let configured = Checked::new(request, solving);
     let original = configured.request.afresh();
     let for_further_family = usual * FURTHER_FAMILY / ACCOUNT;
@@ -99,6 +107,7 @@ pub(crate) fn prove(
         withhold,
         account: &account,
         written: OnceLock::new(),
+        proof_file,
         for_further_family,
     };
     let mut runs = Vec::new();
@@ -125,9 +134,24 @@ impl Families<'_> {
         self.original.stored.iter().flat_map(|whole| [whole].into_iter().chain(&whole.wider))
     }
 
-    /// Whether a stored proof says which families are proved.
+    /// Whether a stored proof or the proof file says which families are proved.
     fn is_prescribed(&self) -> bool {
-        self.original.stored.as_ref().is_some_and(|it| !it.is_outdated)
+        self.original.stored.as_ref().map_or_else(|| self.follows_proof_file(), |it| !it.is_outdated)
+    }
+
+    /// `try` writes that file, and so looks for the widest families again.
+    fn follows_proof_file(&self) -> bool {
+        matches!(self.original.purpose, Purpose::Prove)
+            && self.proof_file.is_complete(self.original.problem())
+    }
+
+    /// The families of the stored proof, or else of the proof file. That of the whole module comes first.
+    fn recorded(&self) -> Vec<Family> {
+        if self.original.stored.is_none() && self.follows_proof_file() {
+            self.proof_file.families().collect()
+        } else {
+            self.stored().map(family_of_stored).collect()
+        }
     }
 
     /// All shards must have the same obligations.
@@ -142,9 +166,12 @@ impl Families<'_> {
     fn without_bounds(&self, configured: &Checked) -> Option<Checked> {
         let (model, check) =
             (configured.request.problem().model.as_ref()?, &configured.outcome.as_ref()?.check);
-        let is_checked = check.end == CheckEnd::Complete
-            || (check.has_passed() && matches!(self.original.purpose, Purpose::Judge(_)));
-        let is_wanted = !self.is_prescribed() || self.stored().any(|it| it.is_unbounded || it.is_empty());
+        let is_judged = matches!(self.original.purpose, Purpose::Judge(_))
+            || self.proof_file.families().any(|it| it.is_unbounded);
+        let is_checked = check.end == CheckEnd::Complete || (check.has_passed() && is_judged);
+        let is_wanted = !self.is_prescribed()
+            || self.recorded().iter().any(|it| it.is_unbounded)
+            || self.stored().any(StoredProof::is_empty);
         let unbounded = model.without_bounds().filter(|_| is_checked && is_wanted && self.may_widen())?;
 
         let tests = unbounded.test_assumptions();
@@ -168,7 +195,8 @@ impl Families<'_> {
     /// the account.
     fn prove(&self, checked: Checked, kept: Duration) -> Result<Vec<Run>> {
         let free = checked.request.problem().model.as_ref().map_or_default(ConfiguredModel::with_free_data);
-        let stored = |model: &ConfiguredModel| self.stored().position(|it| is_about(it, model));
+        let recorded = self.recorded();
+        let stored = |model: &ConfiguredModel| recorded.iter().position(|it| *it == family(Some(model)));
         if let Some(wide) =
             free.iter().find(|it| stored(it) == Some(0)).and_then(|it| self.analyze(it.clone()))
         {
@@ -198,7 +226,8 @@ impl Families<'_> {
 
         goals.extend(all.filter(|name| !self.selection.selects_theorem(name)));
         let conjectures = run.proof.as_ref().map_or_default(|proof| proof.stored.inferred_invariants());
-        let narrower = Narrower { goals, conjectures };
+        let tables = run.ledger.tables().map(|it| it.table.attempts.clone()).collect();
+        let narrower = Narrower { goals, conjectures, tables };
 
         // A proof for fixed data has been found already, so these may not take all that is left.
         let allowed = self.account.left().saturating_sub(kept).min(2 * self.for_further_family);
@@ -219,7 +248,7 @@ impl Families<'_> {
 
     fn search(&self, mut checked: Checked, narrower: Option<&Narrower>, kept: Duration) -> Result<Run> {
         let model = checked.request.problem().model.clone();
-        let part = self.stored().find(|it| model.as_ref().is_none_or(|model| is_about(it, model)));
+        let part = self.stored().find(|it| model.is_none() || family_of_stored(it) == family(model.as_ref()));
         let part = part.or(self.stored().next().filter(|_| !self.may_widen()));
         let part = |whole: &StoredProof| StoredProof {
             is_outdated: whole.is_outdated,
@@ -234,6 +263,8 @@ impl Families<'_> {
             selection: self.selection,
             goals,
             conjectures: narrower.map_or(&[], |it| &it.conjectures),
+            narrower_tables: narrower.map_or(&[], |it| &it.tables),
+            proof_file: &self.proof_file,
             account: self.account,
             kept,
             is_all_charged: false,
@@ -257,10 +288,10 @@ impl Families<'_> {
     }
 }
 
-fn is_about(stored: &StoredProof, model: &ConfiguredModel) -> bool {
-    stored.is_unbounded != model.family().dropped.is_empty()
-        && stored.has_free_names == model.family().has_free_names
-        && stored.has_free_tables == model.family().has_free_tables
+fn family_of_stored(
+    &StoredProof { is_unbounded, has_free_names, has_free_tables, .. }: &StoredProof,
+) -> Family {
+    Family { is_unbounded, has_free_names, has_free_tables }
 }
 
 fn has_free_data(run: &Run) -> bool {

@@ -12,6 +12,7 @@ pub mod driver;
 mod families;
 pub mod folder;
 pub mod identity;
+pub mod kept;
 mod model_check;
 pub mod options;
 mod plan;

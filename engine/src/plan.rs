@@ -31,6 +31,8 @@ pub(crate) struct Plan {
     pub(crate) written_proofs: WrittenProofs,
     /// Whether the kernel searches for proofs.
     pub(crate) searches_untyped: bool,
+    /// Whether it fills the tables of the author's conjuncts, and those that were kept.
+    pub(crate) fills_tables: bool,
     /// Whether long violating traces are searched for.
     pub(crate) searches_deeply: bool,
     pub(crate) continues_model_check: bool,
@@ -80,11 +82,12 @@ impl Plan {
                 adds_invariants: solving.has(Techniques::INFERENCE),
                 samples_states: solving.learning.is_some(),
                 announces_proofs: selection.is_everything(),
-                saved_conjuncts: sorted.saved_conjuncts.clone(),
+                conjuncts: [&sorted.saved_conjuncts[..], &sorted.judging.conjuncts].concat(),
                 cache_entry: format!("untyped {}", problem.identity(!solving.has(Techniques::ASSUMPTIONS))),
             },
             written_proofs: time_of_written_proofs(request, &sorted, is_whole, solving),
             searches_untyped: sorted.may_prove_untyped && is_searched,
+            fills_tables: sorted.may_prove_untyped && (is_searched || sorted.is_judged),
             searches_deeply: sorted.varies_derivations
                 && solving.has(Techniques::INFERENCE)
                 && solving.search.and(solving.learning).is_some(),

@@ -16,7 +16,7 @@ use solver::discharge::Round;
 use sorted_prover::search::stored::StoredProof;
 use sorted_prover::search::{self as sorted, Goals, Task};
 use sorted_prover::solving::Solving;
-use untyped_prover::induction::{Effort, Inductions, Pass};
+use untyped_prover::induction::{Effort, Inductions, Pass, Reach, TablePass};
 use untyped_prover::written::WrittenSteps;
 
 use crate::account::Charge;
@@ -34,18 +34,15 @@ pub(crate) const FURTHER_FAMILY: u32 = 50;
 
 /// The written steps of a TLC model, unless they are required.
 const WRITTEN_STEPS: u32 = 120;
-/// The author's conjuncts, the kernel's turns within that, and its last one with what the sorted prover has added.
+/// The author's conjuncts, the long attempts at their table, and the table with what the sorted prover has added.
 const CONJUNCTS: u32 = 330;
-const KERNEL_FIRST_TURN: u32 = 25;
-const KERNEL_FOR_CONJUNCTS: u32 = 180;
-const KERNEL_AGAIN: u32 = 100;
-/// The searches for counterexamples without sorts: at first, for what the kernel's first turn has left open, and at
-/// the end of `try`.
+const LONG_ATTEMPTS: u32 = 180;
+const TABLE_AGAIN: u32 = 100;
+/// The searches for counterexamples without sorts: at first, for what the short attempts have left open, and at the end of
+/// `try`.
 const SAMPLES: u32 = 10;
 const DIRECTED_SAMPLES: u32 = 60;
 const MORE_SAMPLES: u32 = 30;
-/// The pass of `try` that lists all open goals.
-const OPEN_GOALS: u32 = 80;
 /// The kernel's stated pass, its search, and its last search.
 const KERNEL_STATED: u32 = 30;
 const KERNEL_SEARCH: u32 = 90;
@@ -87,6 +84,8 @@ impl Schedule<'_, '_> {
         if plan.written_proofs == WrittenProofs::First {
             self.written_proofs_first()?;
         }
+        let in_file = self.terms.proof_file.table(self.turns.problem);
+        let is_kept = self.replay_kept_tables()? && (in_file.is_some() || plan.sorted.is_judged);
         // The kernel has the first turn on the properties of a model, unless there is something to start from.
         let has_start = !stored.steps.is_empty() || plan.has_recorded_proof || plan.judges_conjuncts();
         if !has_start {
@@ -95,15 +94,19 @@ impl Schedule<'_, '_> {
         if self.prove_as_written(stored)? == Replay::Fails {
             return Ok(Replay::Fails);
         }
-        if plan.judges_conjuncts() {
+        if plan.judges_conjuncts() && !is_kept {
             self.judge_conjuncts()?;
-            self.kernel_without_clauses(self.unproved())?;
-            self.kernel_without_clauses(self.violated())?;
+            self.fill_with_conjectures()?;
         }
 
         if plan.sorted.is_judged {
-            self.end_judging()?;
-        } else {
+            if !self.sorted.is_closed() {
+                self.sorted(Task::Samples, MORE_SAMPLES)?;
+            }
+            if plan.sorted.judging.keeps_proof {
+                self.turns.free(self.inductions.keeping(in_file))?;
+            }
+        } else if !is_kept || plan.has_recorded_proof || plan.inference_time.is_some() {
             self.retry_as_written(has_start)?;
             self.search_for_proofs(stored)?;
         }
@@ -214,51 +217,57 @@ impl Schedule<'_, '_> {
         self.turns.as_written(self.sorted.method(Task::BreadthFirst))
     }
 
-    /// Judges the lemmas, then the conjuncts of each specification together, and then each open theorem alone, all within one
-    /// share. `try` and `prove` both do this, so they agree.
+    /// Has the kernel replay the tables of earlier runs, free of charge. Returns whether that proves all theorems.
+    fn replay_kept_tables(&mut self) -> Result<bool> {
+        let Some(assumptions) = self.inductions.kept_assumptions().filter(|_| self.plan.fills_tables) else {
+            return Ok(false);
+        };
+        self.turns.free(self.sorted.method(Task::OfferKept(&assumptions)))?;
+        self.turns.free(self.inductions.filling(self.unproved(), TablePass::new(Reach::Kept)))?;
+        Ok(self.turns.ledger.unproved().next().is_none())
+    }
+
+    /// Judges the lemmas, then the conjuncts of each specification together, and then each open theorem alone. `try` and
+    /// `prove` both do this, so they agree.
     fn judge_conjuncts(&mut self) -> Result<()> {
         let (plan, problem) = (self.plan, self.turns.problem);
         let all = Budget::new(plan.share(CONJUNCTS).min(self.turns.work_left()));
         let part = |percent| plan.share(percent).min(all.left());
         let judge = |it: &mut Self, task, share| it.turns.run(it.sorted.method(task), share, plan.charge);
-        let induct = |it: &mut Self, has_sorts: bool, percent| {
-            let theorems =
-                it.turns.ledger.unproved().filter(|it| problem.facts()[*it].rejection.is_none() == has_sorts);
-            let is_lemma = |theorem: &usize| {
-                has_sorts
-                    && !problem
-                        .statement_forms
-                        .get(&problem.facts()[*theorem].name)
-                        .is_some_and(StatementForm::has_actions)
-            };
-            let theorems =
-                without_counterexamples(&it.turns.ledger, theorems.filter(|theorem| !is_lemma(theorem)));
-            if it.sorted.is_closed() {
-                Ok(())
-            } else {
-                it.kernel_pass(theorems, Pass::OF_CONJUNCTS, part(percent))
-            }
-        };
+        let is_over =
+            |it: &mut Self| it.sorted.is_closed() || it.sorted.is_settled_by_kernel(&it.turns.ledger);
 
         self.turns.offer(self.sorted.method(Task::Samples), part(SAMPLES))?;
         if self.sorted.is_closed() {
             return Ok(());
         }
-        induct(self, false, CONJUNCTS)?;
         judge(self, Task::Lemmas, all.left())?;
         loop {
-            if problem.model.is_some() {
-                // An easy proof should not wait for the longer search among the samples, nor a counterexample for a hard proof.
-                // The circuit is slow on a large model, and comes last.
-                induct(self, true, KERNEL_FIRST_TURN)?;
-                judge(self, Task::DirectedSamples, part(DIRECTED_SAMPLES))?;
-                induct(self, true, KERNEL_FOR_CONJUNCTS)?;
-                if self.sorted.is_closed() || self.sorted.is_settled_by_kernel(&self.turns.ledger) {
-                    return Ok(());
-                }
+            if problem.model.is_none() {
+                // There are no samples, so the circuit has the first search for counterexamples.
+                judge(self, Task::Circuit, all.left())?;
             }
+            let stops_at_counterexample = plan.sorted.judging.stops_at_counterexample;
+            self.fill(
+                TablePass { stops_at_counterexample, ..TablePass::new(Reach::Short) },
+                Some(all.left()),
+            )?;
+            if problem.model.is_some() {
+                let share = plan.share(DIRECTED_SAMPLES).min(self.turns.work_left());
+                judge(self, Task::DirectedSamples, share)?;
+            }
+            if let Some(named) = &plan.sorted.judging.only {
+                self.fill(TablePass { named: Some(named), ..TablePass::new(Reach::Short) }, None)?;
+            }
+            if is_over(self) {
+                return Ok(());
+            }
+
             judge(self, Task::Circuit, all.left())?;
-            induct(self, true, KERNEL_FOR_CONJUNCTS)?;
+            self.fill(TablePass::new(Reach::Long), Some(plan.share(LONG_ATTEMPTS)))?;
+            if is_over(self) {
+                return Ok(());
+            }
             judge(self, Task::Induction, all.left())?;
             if !self.sorted.must_judge_again() {
                 break;
@@ -271,25 +280,41 @@ impl Schedule<'_, '_> {
         }
     }
 
-    /// The end of `try`: more samples, and the list of all open goals, unless a counterexample says what to do first.
-    fn end_judging(&mut self) -> Result<()> {
-        if !self.sorted.is_closed() {
-            self.sorted(Task::Samples, MORE_SAMPLES)?;
-        }
-        let (plan, theorems) = (self.plan, self.unproved());
-        let has_counterexample =
-            self.turns.problem.theorems().any(|theorem| self.turns.ledger.has_counterexample(theorem));
-        if self.terms.goals.is_some()
-            || has_counterexample
-            || theorems.is_empty()
-            || !plan.sorted.may_prove_untyped
-        {
+    /// Fills the tables of the unproved theorems, except the lemmas that the sorted prover judges. Without a share, each cell
+    /// gets all attempts of the pass.
+    fn fill(&mut self, pass: TablePass<'_>, share: Option<Duration>) -> Result<()> {
+        let problem = self.turns.problem;
+        let is_sorted_lemma = |theorem: &usize| {
+            let fact = &problem.facts()[*theorem];
+            fact.rejection.is_none()
+                && !problem.statement_forms.get(&fact.name).is_some_and(StatementForm::has_actions)
+        };
+        let theorems = self.turns.ledger.unproved().filter(|theorem| !is_sorted_lemma(theorem)).collect();
+        self.fill_tables_of(theorems, pass, share)
+    }
+
+    /// Fills the tables of all theorems that are left, such as lemmas, with what the sorted prover has found.
+    fn fill_with_conjectures(&mut self) -> Result<()> {
+        let pass = TablePass { conjectures: &self.sorted.conjectures(false), ..TablePass::new(Reach::Long) };
+        self.fill_tables_of(self.turns.ledger.unproved().collect(), pass, Some(self.plan.share(TABLE_AGAIN)))
+    }
+
+    fn fill_tables_of(
+        &mut self,
+        theorems: Vec<usize>,
+        pass: TablePass<'_>,
+        share: Option<Duration>,
+    ) -> Result<()> {
+        let theorems = without_counterexamples(&self.turns.ledger, theorems);
+        if !self.plan.fills_tables || theorems.is_empty() || self.sorted.is_closed() {
             return Ok(());
         }
-        // Their share is their own, since the turns before them use up the account when goals are open.
-        self.turns.run(self.sorted.method(Task::Offer), plan.share(OPEN_GOALS), plan.charge)?;
-        let pass = Pass { lists_open_goals: true, ..Pass::OF_CONJUNCTS };
-        self.turns.run(self.inductions.searching(theorems, pass), plan.share(OPEN_GOALS), plan.charge)
+        self.turns.run(self.sorted.method(Task::Offer), Duration::MAX, Charge::Work)?;
+        let method = self.inductions.filling(theorems, pass);
+        match share {
+            Some(share) => self.turns.offer(method, share),
+            None => self.turns.run(method, Duration::MAX, Charge::Work),
+        }
     }
 
     /// Lets the model check go on if it is due. Returns whether it has found a violation.
@@ -382,33 +407,11 @@ impl Schedule<'_, '_> {
         if !proposes_clauses {
             theorems = without_counterexamples(&self.turns.ledger, theorems);
         }
-        let pass = Pass {
-            effort,
-            conjectures: &conjectures,
-            proposes_clauses,
-            is_complete: false,
-            ..Pass::OF_CONJUNCTS
-        };
-        self.kernel_pass(theorems, pass, self.plan.share(percent))
-    }
-
-    /// The same for the theorems that the induction of all conjuncts has left, such as lemmas.
-    fn kernel_without_clauses(&mut self, theorems: Vec<usize>) -> Result<()> {
-        if self.sorted.is_closed() {
-            return Ok(());
-        }
-        let pass = Pass { conjectures: &self.sorted.conjectures(false), ..Pass::OF_CONJUNCTS };
-        self.kernel_pass(
-            without_counterexamples(&self.turns.ledger, theorems),
-            pass,
-            self.plan.share(KERNEL_AGAIN),
-        )
-    }
-
-    fn kernel_pass(&mut self, theorems: Vec<usize>, pass: Pass<'_>, share: Duration) -> Result<()> {
         if !self.plan.searches_untyped || theorems.is_empty() {
             return Ok(());
         }
+        let (pass, share) =
+            (Pass { effort, conjectures: &conjectures, proposes_clauses }, self.plan.share(percent));
         self.turns.offer(self.sorted.method(Task::Offer), share)?;
         self.turns.offer(self.inductions.searching(theorems, pass), share)
     }

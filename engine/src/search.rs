@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::Result;
 use audit::Found;
 use instances::continued_check::ContinuedCheck;
+use kernel::certificate::ModuleProof;
 use lang::diag::{Code, Diagnostic};
 use problem::Problem;
 use problem::ledger::{Finding, KernelProofs, Ledger};
@@ -23,6 +24,7 @@ use untyped_prover::written::CheckedProofs;
 use crate::account::Account;
 use crate::cached_proof;
 use crate::driver::{Purpose, Request, prove_import};
+use crate::kept::{self, ProofFile};
 use crate::plan::Plan;
 use crate::schedule::{Replay, Schedule};
 use crate::turns::Turns;
@@ -35,6 +37,9 @@ pub(crate) struct Terms<'a> {
     pub(crate) goals: Option<&'a BTreeSet<String>>,
     /// Formulas that may be invariants, such as those of a narrower family.
     pub(crate) conjectures: &'a [String],
+    /// The tables of that family.
+    pub(crate) narrower_tables: &'a [ModuleProof],
+    pub(crate) proof_file: &'a ProofFile,
     pub(crate) account: &'a Account,
     /// The work that it leaves in the account for other searches.
     pub(crate) kept: Duration,
@@ -70,7 +75,7 @@ pub(crate) fn search(
         solving,
         turns: Turns::new(problem, open_ledger(problem, plan, terms), plan, terms, solving.resources),
         sorted: sorted::Search::new(assignment, decomposition, &storage, solving),
-        inductions: Inductions::new(plan.untyped.clone()),
+        inductions: Inductions::new(plan.untyped.clone(), kept_tables(problem, plan, terms, solving)),
         model_check: model
             .and_then(|model| ContinuedCheck::new(model, plan.sorted.model_check_work, solving)),
     };
@@ -87,6 +92,7 @@ pub(crate) fn search(
 
     let Schedule { turns, sorted, model_check, .. } = schedule;
     drop(model_check);
+    kept::cache_tables(problem, &turns.ledger, solving);
     let kernel = turns.ledger.kernel_proofs(problem);
     dump_queries(&kernel, solving)?;
     let mut sorted = sorted.conclude(&turns.ledger, &kernel, turns.times, turns.is_out_of_time())?;
@@ -102,6 +108,16 @@ pub(crate) fn search(
         limit,
         judging: request.purpose.judging().cloned(),
     }))
+}
+
+/// The tables that a search starts from. Those in the cache are of no use without the conjuncts that they were filled for.
+fn kept_tables(problem: &Problem, plan: &Plan, terms: Terms<'_>, solving: &Solving<'_>) -> Vec<ModuleProof> {
+    let mut tables = Vec::from_iter(terms.proof_file.table(problem).cloned());
+    if plan.judges_conjuncts() {
+        tables.extend(kept::cached_tables(problem, solving));
+        tables.extend_from_slice(terms.narrower_tables);
+    }
+    tables
 }
 
 /// A ledger with what other families have settled.

@@ -66,8 +66,10 @@ pub fn check(
     for proof in &certificate.modules {
         report = kernel.module(&proof.module, &proof.formulas(), &mut |checker| {
             for step in &proof.steps {
+                let hints = step.hints.iter().map(|(goal, hint)| (goal.clone(), checker.with_names(hint)));
+                let hints: BTreeMap<String, Attempt> = hints.collect();
                 // The report has the reason for each theorem that is not confirmed.
-                let _ = checker.step(step, &step.hints);
+                let _ = checker.step(step, &hints);
             }
         })?;
     }

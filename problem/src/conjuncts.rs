@@ -1,6 +1,8 @@
 //! The conjuncts of an invariant that a module has saved as definitions.
 
-use lang::ast::{self, UnitKind};
+pub mod fragment;
+
+use lang::ast::{self, ExprKind, UnitKind};
 use lang::source::Span;
 
 /// The start of the names of conjuncts: `Conjunct1`, `Conjunct2` and so on. Such definitions of a module are always
@@ -13,9 +15,18 @@ pub fn has_saved_conjuncts(root: &ast::Module) -> bool {
     !saved_conjuncts(root).is_empty()
 }
 
-/// The names of those definitions.
+/// The names of those definitions. One that only names another definition of the module stands for that.
 pub fn saved_conjuncts(root: &ast::Module) -> Vec<String> {
-    definitions(root).map(|name| name.text.clone()).filter(|name| is_conjunct_name(name)).collect()
+    let saved = root.units.iter().filter_map(|unit| {
+        let UnitKind::Operator(definition) = &unit.kind else { return None };
+        if !definition.params.is_empty() || !is_conjunct_name(&definition.name.text) {
+            return None;
+        }
+        let named = if let ExprKind::Name(name) = &*definition.body.kind { Some(name) } else { None };
+        let named = named.filter(|name| definitions(root).any(|it| it.text == name.text));
+        Some(named.unwrap_or(&definition.name).text.clone())
+    });
+    Vec::from_iter(saved.collect::<indexmap::IndexSet<String>>())
 }
 
 /// The place of the name of one of them.

@@ -9,9 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
+use kernel::certificate::ModuleProof;
 use lang::source::Span;
 use lang::typed;
-use untyped::{Failure, OpenGoals};
+use untyped::Failure;
+use untyped::table::Table;
 
 pub use self::reported::{GoalId, KernelProofs, ReportedGoal, ReportedProof};
 use crate::Problem;
@@ -37,8 +39,12 @@ pub enum Finding {
     Counterexample(usize),
     /// The kernel's search for a proof of it stops at this goal.
     Open(usize, Failure),
-    /// The kernel leaves these goals of an induction open.
-    Listed(OpenInduction),
+    /// The kernel has filled this table. It replaces the earlier ones of its theorems.
+    Filled(FilledTable),
+    /// The kernel has replayed this table as it is to be kept.
+    Replayed(ModuleProof),
+    /// The kept tables have made these assumptions, and every table may make them again.
+    Kept(Assumptions),
     /// No proof of it is wanted but the written one, and no automatic proof may assume it.
     Closed(usize),
     /// What every proof may assume.
@@ -84,11 +90,13 @@ pub struct Shape {
     pub conjuncts: Vec<(String, Span)>,
 }
 
-/// What the kernel has left open of the induction for one specification.
+/// The table of the induction for one specification.
 #[derive(Clone, Debug)]
-pub struct OpenInduction {
-    /// The goals.
-    pub open: OpenGoals,
+pub struct FilledTable {
+    /// The theorems that it is for.
+    pub theorems: Vec<usize>,
+    /// Its cells.
+    pub table: Table,
     /// The implicit assumptions that it could make.
     pub assumptions: Vec<String>,
 }
@@ -110,7 +118,9 @@ pub struct Ledger {
     violations: BTreeMap<usize, Violation>,
     counterexamples: BTreeSet<usize>,
     failures: BTreeMap<usize, Failure>,
-    listed: Vec<Arc<OpenInduction>>,
+    tables: Vec<Arc<FilledTable>>,
+    replayed: Vec<Arc<ModuleProof>>,
+    kept_assumptions: Assumptions,
     closed: BTreeSet<usize>,
     offer: Arc<Offer>,
     recalled: BTreeMap<usize, Assumptions>,
@@ -151,7 +161,12 @@ impl Ledger {
             }
             Finding::Counterexample(theorem) => self.counterexamples.extend([theorem]),
             Finding::Open(theorem, failure) => self.failures.extend([(theorem, failure)]),
-            Finding::Listed(open) => self.listed.push(Arc::new(open)),
+            Finding::Filled(filled) => {
+                self.tables.retain(|earlier| earlier.theorems.iter().all(|it| !filled.theorems.contains(it)));
+                self.tables.push(Arc::new(filled));
+            }
+            Finding::Replayed(table) => self.replayed.push(Arc::new(table)),
+            Finding::Kept(assumptions) => self.kept_assumptions.extend(assumptions),
             Finding::Closed(theorem) => self.closed.extend([theorem]),
             Finding::Offered(offer) => self.offer = Arc::new(offer),
             Finding::Recalled(theorem, assumptions) => self.recalled.extend([(theorem, assumptions)]),
@@ -213,6 +228,11 @@ impl Ledger {
         self.violation(theorem).is_some_and(|it| it.is_false)
     }
 
+    /// The assumptions that exclude the violations of all theorems, except those that narrow the family too much.
+    pub fn excluding_assumptions(&self) -> Assumptions {
+        self.violations.values().filter(|it| !it.is_conditional).flat_map(|it| it.excluding.clone()).collect()
+    }
+
     /// The number of times that a violation has led to a further assumption.
     pub fn n_exclusions(&self) -> usize {
         self.violations.values().map(|it| it.excluding.len()).sum()
@@ -228,9 +248,19 @@ impl Ledger {
         self.failures.get(&theorem)
     }
 
-    /// The open goals about each specification, if they have been listed.
-    pub fn open_inductions(&self) -> impl Iterator<Item = &OpenInduction> {
-        self.listed.iter().map(Arc::as_ref)
+    /// The last table of each specification.
+    pub fn tables(&self) -> impl Iterator<Item = &FilledTable> {
+        self.tables.iter().map(Arc::as_ref)
+    }
+
+    /// The tables to keep, if the run is to keep them.
+    pub fn replayed_tables(&self) -> impl Iterator<Item = &ModuleProof> {
+        self.replayed.iter().map(Arc::as_ref)
+    }
+
+    /// The implicit assumptions of the kept tables.
+    pub fn kept_assumptions(&self) -> &Assumptions {
+        &self.kept_assumptions
     }
 
     /// Whether a theorem is neither attempted nor assumed.
@@ -251,12 +281,13 @@ impl Ledger {
     /// Whether a trace violates a theorem and satisfies all that a proof of it uses. That would be a bug in one of them,
     /// and the trace wins.
     fn is_overruled(&self, theorem: usize, proof: &Proof) -> bool {
-        let Some(Violation { excluding, satisfied: Some(satisfied), .. }) = self.violation(theorem) else {
+        let Some(Violation { satisfied: Some(satisfied), .. }) = self.violation(theorem) else {
             return false;
         };
         let is_implicit = |fact: &&usize| {
             self.offer.granted.contains_key(fact)
-                || excluding.contains_key(fact)
+                || self.violations.values().any(|it| it.excluding.contains_key(fact))
+                || self.kept_assumptions.contains_key(fact)
                 || self.recalled.get(&theorem).is_some_and(|it| it.contains_key(fact))
         };
         proof.uses.iter().filter(is_implicit).all(|fact| satisfied.contains(fact))
@@ -273,7 +304,9 @@ impl Finding {
             Self::Violated(theorem, _) => ("violated", Some(theorem)),
             Self::Counterexample(theorem) => ("has a counterexample", Some(theorem)),
             Self::Open(theorem, _) => ("open", Some(theorem)),
-            Self::Listed(_) => ("open goals", None),
+            Self::Filled(_) => ("table", None),
+            Self::Replayed(_) => ("table to keep", None),
+            Self::Kept(_) => ("kept assumptions", None),
             Self::Closed(theorem) => ("closed", Some(theorem)),
             Self::Offered(_) => ("assumptions", None),
             Self::Recalled(theorem, _) => ("recalled", Some(theorem)),

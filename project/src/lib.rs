@@ -10,6 +10,7 @@ pub mod model_check;
 pub mod module_environment;
 pub mod module_files;
 pub mod omissions;
+pub mod proof_file;
 pub mod state_folder;
 pub mod stdlib;
 mod string_order;

@@ -28,6 +28,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "liveness-unchecked",
     "missing-shards",
     "model-family",
+    "invalid-proof-file",
     "module-name",
     "no-proof-rule",
     "not-assigned",

@@ -4,7 +4,7 @@
 use budget::stop::Stop;
 use confirm::search::search;
 use engine::confirm::outlines::outlines;
-use kernel::certificate::{Attempt, Certificate, FORMAT, ModuleProof, Rule, Step};
+use kernel::certificate::{Attempt, Certificate, ModuleProof, Rule, Step};
 use kernel::check::{Report, check};
 use problem::Problem;
 use sorted_prover::decomposed::Decomposed;
@@ -140,7 +140,7 @@ fn an_infinite_set_may_not_be_assumed_finite() {
         ));
         let assumptions = vec!["IsFiniteSet(S)".to_owned()];
         let proof = ModuleProof { module: "Example".to_owned(), assumptions, steps: Vec::new() };
-        replay(&decomposed.problem, &Certificate { paxprove_certificate: FORMAT, modules: vec![proof] })
+        replay(&decomposed.problem, &Certificate::new(vec![proof]))
     };
     for consistent in [r"S \subseteq STRING", r"S \subseteq Nat"] {
         assert!(assuming_finite(consistent).is_ok(), "{consistent}");
@@ -163,7 +163,7 @@ fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
     };
     let steps = vec![step("Small", Rule::Induction), step("Own", Rule::Deduction)];
     let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps };
-    let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
+    let certificate = Certificate::new(vec![proof]);
     assert_eq!(replay(&decomposed.problem, &certificate), Ok(vec!["Small".to_owned()]));
 }
 
@@ -330,7 +330,7 @@ fn a_type_premise_only_gives_shapes() {
             hints: [("state.Same".to_owned(), attempt)].into(),
         };
         let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps: vec![step] };
-        let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
+        let certificate = Certificate::new(vec![proof]);
         let report = check(
             &problem::kernel_source::source(&decomposed.problem, None),
             &certificate,
@@ -406,7 +406,7 @@ fn a_definition_that_a_certificate_adds_proves_nothing_by_itself() {
     let decomposed = example("LEMMA Wrong == 1 = 2\n====\n");
     let with = |steps: Vec<Step>| {
         let modules = vec![ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps }];
-        replay(&decomposed.problem, &Certificate { paxprove_certificate: FORMAT, modules })
+        replay(&decomposed.problem, &Certificate::new(modules))
     };
     let sum = |text: &str| Step::new("F", Rule::Sum, vec![text.to_owned()]);
     let using = ["F", "sum F", "order F"].map(str::to_owned).into();

@@ -15,6 +15,7 @@ use problem::Problem;
 use project::load::{LoadedModule, load_text};
 use sorted_prover::decomposed::Decomposed;
 use untyped::pool::Pool;
+use untyped::table::{Filling, Reach};
 use untyped::triggers::Selective;
 use untyped::{Effort, Proof, Request, Samples};
 
@@ -169,8 +170,13 @@ fn search(
             may_propose: true,
             samples,
             effort,
-            is_complete: effort == Effort::Thorough,
-            lists_open_goals: false,
+            table: (effort == Effort::Thorough).then_some(Filling {
+                reach: Reach::Long,
+                kept: &[],
+                stops_at_counterexample: false,
+                is_named: &|_| false,
+                on_progress: &|_| {},
+            }),
             supports: None,
             on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),
         };

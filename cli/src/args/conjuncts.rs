@@ -21,13 +21,13 @@ pub struct Try {
     /// Try to prove the other formulas although one has a counterexample, as with `--format json`
     #[arg(long)]
     pub all: bool,
-    /// Give the open obligations with this id or glob the full budget, and show only these; may be repeated
+    /// Give the open steps or obligations with this id or glob a larger budget, and show only these; may be repeated
     #[arg(long, value_name = "ID")]
     pub only: Vec<String>,
     /// Scale of the budget, in seconds; the run ends after four times as long
     #[arg(long, value_name = "S", default_value_t = engine::options::Options::default().search, value_parser = clap::value_parser!(u32).range(1..))]
     pub search: u32,
-    /// Save the new conjuncts that are not false in the module, and keep a backup next to it
+    /// Save the new conjuncts that are not false in the module, with a backup, and their proof in `FILE.paxproof`
     #[arg(long)]
     pub write: bool,
     /// If steps stay open, save the conjuncts and a lemma for each of those steps, to be proved by hand
@@ -65,7 +65,7 @@ pub struct Conjuncts {
     /// State predicates in TLA+, or names of definitions
     #[arg(value_name = "CONJUNCT")]
     pub conjuncts: Vec<String>,
-    /// Read more conjuncts from FILE: each starts at the left margin, and goes on over indented lines
+    /// Read more conjuncts and definitions from FILE: each starts at the left margin, and goes on over indented lines
     #[arg(long, value_name = "FILE")]
     pub from: Option<PathBuf>,
 }

@@ -4,9 +4,11 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
+use audit::run::Run;
 use describe::Request;
-use describe::conjuncts::{AnswersSoFar, Shown, render_json, render_rest};
-use engine::conjuncts::judge_with;
+use describe::conjuncts::{AnswersSoFar, Shown, Written, render_json, render_rest};
+use engine::conjuncts::skeleton::OpenStep;
+use engine::conjuncts::{Judgment, judge_with};
 use engine::options::Options;
 use problem::Problem;
 use problem::select::Selection;
@@ -81,7 +83,12 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
 
     let only = Some(Selection::new(&args.only).context("invalid glob in `--only`")?)
         .filter(|it| !it.is_everything());
-    let judging = Judging { stops_at_counterexample: is_human && !args.all && only.is_none(), only };
+    let judging = Judging {
+        stops_at_counterexample: is_human && !args.all && only.is_none(),
+        only,
+        keeps_proof: args.write || args.skeleton,
+        ..Judging::default()
+    };
     let known = Arc::clone(&so_far);
     let last_report = move |reason| {
         let known = known.lock().unwrap_or_else(PoisonError::into_inner);
@@ -103,14 +110,8 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         open_step::store(&entry, cache, &open)?;
     }
 
-    let skeleton = (args.skeleton && !open.is_empty()).then(|| judgment.with_skeleton(&open));
-    let (skeleton, written) = match skeleton.transpose() {
-        Ok(text) => (text, ExitStatus::Proved),
-        Err(error) => (None, emit::report_error(Err(error))),
-    };
-    let edited =
-        skeleton.or_else(|| annotate::conjuncts::with_new_conjuncts(&judgment).filter(|_| args.write));
-    let (backup, saved) = emit::save_module(&judgment.run.problem, edited.as_deref());
+    let (backup, proof_file, saved) = save(args, &judgment, &open, supervisor);
+    let written = Written { backup: backup.as_deref(), proof_file: proof_file.as_deref() };
 
     // Only a success is confirmed, and only it can be refused.
     let kernel =
@@ -121,16 +122,40 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     let verdict = describe::judge(&judgment.run, &request);
     let (shown, printed) = shown.into_inner().unwrap_or_else(PoisonError::into_inner);
     let text = match args.format {
-        AnswerFormat::Human => render_rest(&judgment, &verdict, shown, &request, backup.as_deref(), style),
-        AnswerFormat::Json => render_json(&judgment, &verdict, backup.as_deref())?,
+        AnswerFormat::Human => render_rest(&judgment, &verdict, shown, &request, written, style),
+        AnswerFormat::Json => render_json(&judgment, &verdict, written)?,
     };
     let details = Details::send(|| Details::of_judgment(&judgment, &verdict));
 
-    let status = describe::conjuncts::status(&judgment, &verdict).and(saved).and(written);
+    let status = describe::conjuncts::status(&judgment, &verdict).and(saved);
     if let Some((stored, cache)) = stored.filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &[judgment.run], &Output { text: printed + &text, status }, details);
     }
     Ok(Output { text, status })
+}
+
+/// Writes what `--write` and `--skeleton` ask for. Returns the names of the backup and of the proof file, and the status.
+fn save(
+    args: &Try,
+    judgment: &Judgment,
+    open: &[OpenStep],
+    supervisor: &Supervisor,
+) -> (Option<String>, Option<String>, ExitStatus) {
+    let reported = |result: Result<Option<String>>| match result {
+        Ok(text) => (text, ExitStatus::Proved),
+        Err(error) => (None, emit::report_error(Err(error))),
+    };
+    let (skeleton, of_skeleton) =
+        reported((args.skeleton && !open.is_empty()).then(|| judgment.with_skeleton(open)).transpose());
+    let is_saved = args.write || skeleton.is_some();
+    let edited =
+        skeleton.or_else(|| annotate::conjuncts::with_new_conjuncts(judgment).filter(|_| args.write));
+    let (backup, of_module) = emit::save_module(&judgment.run.problem, edited.as_deref());
+
+    // The table of a run that was cut off may lack cells that the file has.
+    let is_kept = is_saved && of_module == ExitStatus::Proved && !supervisor.has_stopped();
+    let (proof_file, of_proof) = reported(if is_kept { keep_proof(&judgment.run) } else { Ok(None) });
+    (backup, proof_file, of_skeleton.and(of_module).and(of_proof))
 }
 
 /// The conjuncts of the command line, and then those of `--from`.
@@ -139,25 +164,18 @@ pub(super) fn texts(given: &Conjuncts) -> Result<Vec<String>> {
     Ok([given.conjuncts.clone(), of_file.unwrap_or_default()].concat())
 }
 
-/// The conjuncts of a file. Each starts at the left margin, perhaps after `/\`; lines that are only a comment are
-/// skipped.
+/// The items of a file of conjuncts.
 fn read_conjuncts(file: &Path) -> Result<Vec<String>> {
     let text = files::read(file, InputKind::Source)
         .and_then(|bytes| lang::decode::source(&bytes))
         .with_context(|| format!("cannot read `{}`", file.display()))?;
+    Ok(problem::conjuncts::fragment::items(&text))
+}
 
-    let mut conjuncts: Vec<String> = Vec::new();
-    for line in text.lines().filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with("\\*")) {
-        match conjuncts.last_mut().filter(|_| line.starts_with(char::is_whitespace)) {
-            Some(last) => last.extend(["\n", line]),
-            None => conjuncts.push(line.to_owned()),
-        }
-    }
-
-    // A bullet is kept where later lines may be aligned with the text after it.
-    let without_bullet = |text: String| match text.strip_prefix("/\\") {
-        Some(rest) if !rest.contains('\n') => rest.to_owned(),
-        _ => text,
-    };
-    Ok(conjuncts.into_iter().map(without_bullet).collect())
+/// Writes the proof file of a run, if it has a table. Returns the name of that file.
+fn keep_proof(run: &Run) -> Result<Option<String>> {
+    let Some(certificate) = engine::kept::certificate(run) else { return Ok(None) };
+    let path = engine::kept::path(&run.problem);
+    project::proof_file::write(&path, &certificate)?;
+    Ok(Some(path.display().to_string()))
 }

@@ -128,6 +128,8 @@ fn entry_name(wanted: &ProofRequest, arguments: &str) -> Option<String> {
         for loaded in modules.iter().chain([&problem::source::load_main(file, wanted).ok()?.module]) {
             name.push_str(&hash_sources(&loaded.sources));
             name.push_str(&hash_environment(loaded.sources.files.iter().map(|file| &*file.text)));
+            let proof_file = project::proof_file::path(&load::find_module(file).ok()?, &loaded.sources);
+            name.push_str(&project::proof_file::digest(&proof_file));
             // Some diagnostics are about the files beside a module.
             name.extend(loaded.diagnostics.iter().map(|it| it.message.as_str()));
         }

@@ -85,7 +85,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("search/eval", &["budget", "lang", "checker", "sampling"]),
     ("search/refute", &["budget", "lang", "eval", "sampling", "harness"]),
     ("search/liveness", &["budget", "lang", "vcgen", "eval", "sampling"]),
-    ("project", &["lang", "checker", "verdict"]),
+    ("project", &["lang", "certificate", "checker", "verdict"]),
     ("cache", &["budget", "vcgen", "solver", "project", "verdict"]),
     ("resources", &["budget", "vcgen", "solver", "cache"]),
     (

@@ -11,20 +11,22 @@ use lang::config::{Binding, Replacement, Value};
 use lang::parse::parse;
 use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::Module;
+use lang::source::Span;
 use problem::Problem;
-use problem::ledger::OpenInduction;
+use problem::ledger::FilledTable;
 use project::load::add_standard;
 use serde::{Deserialize, Serialize};
-use sorted_prover::answers::{Answer, Origin};
-use untyped::OpenGoal;
-use verdict::wording::listed;
+use sorted_prover::answers::Answer;
+pub use untyped::table::ID_PREFIX;
+use untyped::table::OpenCell;
+use verdict::wording::{cut, listed};
 
-use crate::conjuncts::{Judgment, actions, definitions_text, import_choices, theorem_name};
+use crate::conjuncts::{Judgment, actions, import_choices, theorem_name};
 
-/// The start of the id of an open step.
-pub const ID_PREFIX: &str = "open.";
 /// The start of the name of the definition that the lemmas assume.
 const HYPOTHESES: &str = "Hypotheses";
+/// The most characters of a line that an error repeats.
+const MAX_LINE: usize = 100;
 
 /// A conjunct that an action is not proved to preserve, or the initial predicate to establish, although all formulas
 /// are assumed.
@@ -34,6 +36,10 @@ pub struct OpenStep {
     pub id: String,
     /// What it states, in words.
     pub claim: String,
+    /// The file and the line of its action, if that is a definition.
+    pub place: Option<String>,
+    /// The other formulas whose proofs wait for it.
+    pub waiting: Vec<String>,
     /// Whether it has had all attempts, before the work ran out.
     pub is_given_up: bool,
     /// The formulas that it needs on sampled states besides types, if there are samples.
@@ -47,9 +53,8 @@ pub struct OpenStep {
 impl Judgment {
     /// The steps that are open, unless a formula has a counterexample.
     pub fn open_steps(&self) -> Vec<OpenStep> {
-        let inductions = self.run.ledger.open_inductions().collect::<Vec<_>>();
         let is_open = self.judged.iter().any(|it| matches!(it.answer, Answer::NotProved(_)));
-        if inductions.is_empty() || !is_open || self.judged.iter().any(|it| it.answer.is_counterexample()) {
+        if !is_open || self.judged.iter().any(|it| it.answer.is_counterexample()) {
             return Vec::new();
         }
 
@@ -57,7 +62,17 @@ impl Judgment {
         let module = resolve(&problem.ast, &problem.library, UnparsedNames::default()).value;
         let defined = module.defs.iter().map(|it| &it.name).chain(module.facts.iter().map(|it| &it.name));
         let mut writer = Writer { problem, module: &module, names: defined.cloned().collect() };
-        inductions.iter().flat_map(|induction| writer.steps(induction)).collect()
+        let mut steps: Vec<OpenStep> =
+            self.run.ledger.tables().flat_map(|it| writer.steps(it, self)).collect();
+        for step in &mut steps {
+            step.waiting.retain(|name| !self.is_proved(name));
+        }
+        steps
+    }
+
+    /// The sorted prover may have proved a formula whose cells are open.
+    fn is_proved(&self, name: &str) -> bool {
+        self.judged.iter().any(|it| it.name == name && matches!(it.answer, Answer::Proved(_)))
     }
 
     /// The text of the module with the new conjuncts and the skeleton. The theorems that need the lemmas move behind
@@ -74,10 +89,7 @@ impl Judgment {
             );
         }
 
-        let new = self.judged.iter().filter_map(|it| {
-            if let Origin::New(text) = &it.origin { Some((it.name.as_str(), text.as_str())) } else { None }
-        });
-        let conjuncts = definitions_text(new, &self.prelude);
+        let conjuncts = self.new_definitions();
 
         let with_lemma = steps.iter().filter_map(|step| Some([&step.hypotheses, step.lemma.as_ref()?]));
         let units: IndexSet<&str> = with_lemma.flatten().map(String::as_str).collect();
@@ -87,7 +99,7 @@ impl Judgment {
         let n_new = units.len();
         let skeleton = Vec::from_iter(units).join("\n\n");
 
-        let ModuleParts { start, theorems, end } = self.parts();
+        let ModuleParts { start, theorems, end } = self.parts(&written);
         let mut first_error = None;
         for imports in import_choices() {
             let lines: Vec<String> = imports.iter().map(|name| format!("LOCAL INSTANCE {name}\n")).collect();
@@ -102,7 +114,8 @@ impl Judgment {
         bail!("the skeleton is not written, since it has an error: {}", first_error.unwrap_or_default())
     }
 
-    fn parts(&self) -> ModuleParts {
+    /// Divides the module, whose text has these units. The theorems of a configuration are not among them.
+    fn parts(&self, units: &[Unit]) -> ModuleParts {
         let root = &self.run.problem.ast;
         let text = &self.run.problem.sources.files[root.span.file].text;
         let line_start = |offset: u32| text[..offset as usize].rfind('\n').map_or(0, |end| end + 1);
@@ -113,11 +126,9 @@ impl Judgment {
                 .iter()
                 .any(|it| name.is_none_or(|name| it.name == name) && !matches!(it.answer, Answer::Proved(_)))
         };
-        let written = root.units.iter().filter(|unit| {
-            matches!(unit.kind, UnitKind::Theorem(_))
-                && unit.span.file == root.span.file
-                && (unit.span.end as usize) <= last_line
-        });
+        let written = units
+            .iter()
+            .filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)) && unit.span.end as usize <= last_line);
 
         let mut start = String::new();
         let mut theorems = String::new();
@@ -166,7 +177,10 @@ fn error_of(problem: &Problem, text: &str, imports: &[&str], old: &[Unit], n_new
     let resolved = resolve(&parsed.value, &library, UnparsedNames::default());
     let mut all = parsed.diagnostics.into_iter().chain(resolved.diagnostics);
     if let Some(error) = all.find(|it| it.severity == lang::diag::Severity::Error) {
-        return Some(error.message);
+        let Span { file, start, .. } = error.primary.span;
+        let line =
+            sources.files[file].text.lines().nth(sources.line_col(Span { file, start, end: start }).0 - 1);
+        return Some(format!("{}, at `{}`", error.message, cut(line.unwrap_or_default().trim(), MAX_LINE)));
     }
 
     let new: BTreeSet<&str> = parsed.value.units.iter().map(|unit| sources.text(unit.span)).collect();
@@ -184,16 +198,27 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    fn steps(&mut self, OpenInduction { open, assumptions }: &OpenInduction) -> Vec<OpenStep> {
+    fn steps(
+        &mut self,
+        FilledTable { table, assumptions, .. }: &FilledTable,
+        judgment: &Judgment,
+    ) -> Vec<OpenStep> {
+        let is_needed =
+            |cell: &&OpenCell| cell.waiting.iter().chain([&cell.theorem]).any(|it| !judgment.is_proved(it));
+        let open: Vec<&OpenCell> = table.open.iter().filter(is_needed).collect();
+        if open.is_empty() {
+            return Vec::new();
+        }
+
         let name = self.new_name(HYPOTHESES);
         let assumptions = &[&self.configured_values(), &assumptions[..]].concat();
-        let conjuncts = assumptions.iter().chain(&open.invariants).map(|text| format!("\n  /\\ {text}"));
+        let conjuncts = assumptions.iter().chain(&table.invariants).map(|text| format!("\n  /\\ {text}"));
         let hypotheses = format!("{name} =={}", conjuncts.collect::<String>());
 
         // Several branches may have one lemma.
         let mut lemmas = IndexMap::new();
         let mut steps = Vec::new();
-        for goal in &open.goals {
+        for goal in open {
             let [kind, branch, conjunct] = &goal.path;
             let conjunct = conjunct.split('#').next().unwrap_or(conjunct);
             let (action, claim) = match branch.as_str() {
@@ -201,8 +226,6 @@ impl Writer<'_> {
                 "" => ("Next", format!("`Next` preserves `{conjunct}`")),
                 branch => (branch, format!("`{branch}` preserves `{conjunct}`")),
             };
-            let is_numbered = kind == "init" && !branch.is_empty();
-            let id = format!("{ID_PREFIX}{}.{conjunct}", if is_numbered { branch } else { action });
 
             let statement = if kind == "init" {
                 self.initial_statement(goal, assumptions)
@@ -213,11 +236,19 @@ impl Writer<'_> {
                 let lemma = || self.lemma(&format!("{action}.{conjunct}"), &statement, goal);
                 lemmas.entry(statement.clone()).or_insert_with(lemma).clone()
             });
-            let is_given_up = goal.is_given_up;
-            let support = goal.support.clone();
-            steps.push(OpenStep { id, claim, is_given_up, support, hypotheses: hypotheses.clone(), lemma });
+            let OpenCell { id, waiting, is_given_up, support, .. } = goal.clone();
+            let (place, hypotheses) = (self.place(branch), hypotheses.clone());
+            steps.push(OpenStep { id, claim, place, waiting, is_given_up, support, hypotheses, lemma });
         }
         steps
+    }
+
+    /// The file and the line of the definition that a branch is named after.
+    fn place(&self, branch: &str) -> Option<String> {
+        let name = branch.split(['.', '#']).next()?;
+        let span = self.module.defs.iter().find(|it| it.name == name)?.span;
+        let sources = &self.problem.sources;
+        Some(format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0))
     }
 
     /// The equations for the constants that keep their configured values. A written proof knows no configuration.
@@ -233,7 +264,7 @@ impl Writer<'_> {
         instances::bindings(self.problem.model.as_ref()).iter().filter_map(equation).collect()
     }
 
-    fn step_statement(&self, goal: &OpenGoal, hypotheses: &str) -> Option<String> {
+    fn step_statement(&self, goal: &OpenCell, hypotheses: &str) -> Option<String> {
         let theorem = self.module.facts.iter().find(|fact| fact.name == goal.theorem)?;
         let action =
             actions::assumptions(self.module, &self.problem.sources, &theorem.statement, &goal.path[1])?;
@@ -244,13 +275,13 @@ impl Writer<'_> {
         Some(sequent(&[&[hypotheses.to_owned()], &action[..]].concat(), &conclusion))
     }
 
-    fn initial_statement(&self, goal: &OpenGoal, assumptions: &[String]) -> Option<String> {
+    fn initial_statement(&self, goal: &OpenCell, assumptions: &[String]) -> Option<String> {
         let theorem = self.module.facts.iter().find(|fact| fact.name == goal.theorem)?;
         let predicates = actions::initial_predicates(self.module, &self.problem.sources, &theorem.statement)?;
         Some(sequent(&[assumptions, &predicates].concat(), goal.text.as_ref()?))
     }
 
-    fn lemma(&mut self, title: &str, statement: &str, goal: &OpenGoal) -> String {
+    fn lemma(&mut self, title: &str, statement: &str, goal: &OpenCell) -> String {
         let name = self.new_name(&title.replace(|it: char| !it.is_ascii_alphanumeric(), "_"));
         let comment = match goal.support.as_deref() {
             Some([]) | None => String::new(),

@@ -71,7 +71,9 @@ pub fn with_twins(
 
         let mut own = BTreeSet::new();
         if let Value::Function(pairs) = value {
-            pairs.iter().for_each(|(argument, _)| collect_scalars(argument, &mut own));
+            for (argument, _) in pairs.iter() {
+                collect_scalars(argument, &mut own);
+            }
         } else {
             collect_scalars(value, &mut own);
         }
@@ -82,7 +84,9 @@ pub fn with_twins(
         };
 
         let mut used = BTreeSet::new();
-        values.values().for_each(|it| collect_scalars(it, &mut used));
+        for other in values.values() {
+            collect_scalars(other, &mut used);
+        }
         let fresh = (1..).map_while(|offset| successor(&original, offset)).filter(|it| !used.contains(it));
         let new = fresh.take(n_missing.min(MAX_MEMBERS)).collect();
         let twins = Twins { original, new, keeps_smaller_sets };

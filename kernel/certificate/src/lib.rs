@@ -23,6 +23,24 @@ pub struct Certificate {
     pub paxprove_certificate: u32,
     /// Each module comes after the modules that it instantiates; the main module is last.
     pub modules: Vec<ModuleProof>,
+    /// The family of models that it was found for. The kernel does not read this.
+    #[serde(default, skip_serializing_if = "Family::is_configured")]
+    pub family: Family,
+    /// The certificates of some theorems for wider families, which the kernel does not read either.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wider: Vec<Self>,
+}
+
+/// How a family of models is wider than the one that a TLC configuration gives.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Family {
+    /// Whether it lacks the bounding overrides.
+    pub is_unbounded: bool,
+    /// Whether it has any sets of names, rather than the configured ones.
+    pub has_free_names: bool,
+    /// The same for tables and empty sets.
+    pub has_free_tables: bool,
 }
 
 /// The proof of one module.
@@ -186,7 +204,8 @@ pub enum TailRule {
 #[serde(default, deny_unknown_fields)]
 #[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Attempt {
-    /// The names of the hypotheses and axioms to assert, in addition to the premises of the goal.
+    /// The names of the hypotheses and axioms to assert, in addition to the premises of the goal. The text of an
+    /// added assumption stands for its name.
     pub using: Vec<String>,
     /// For a step of a refinement: the abstract action that it simulates.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -295,6 +314,20 @@ pub enum Extensionality {
     Equations,
     /// For all pairs of sets.
     Pairs,
+}
+
+impl Certificate {
+    /// A certificate of the present format, for the configured family.
+    pub fn new(modules: Vec<ModuleProof>) -> Self {
+        Self { paxprove_certificate: FORMAT, modules, ..Self::default() }
+    }
+}
+
+impl Family {
+    #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+    fn is_configured(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 impl ModuleProof {

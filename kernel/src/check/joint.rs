@@ -132,6 +132,14 @@ impl Checker<'_> {
         })
     }
 
+    /// A hint with the name of each added assumption that it cites by its text. It is still only a hint.
+    pub fn with_names(&self, hint: &Attempt) -> Attempt {
+        let is_cited = |text: &str| hint.using.iter().any(|cited| cited == text);
+        let names = self.assumed().filter(|(_, text)| text.is_some_and(is_cited)).map(|(name, _)| name);
+        let using = hint.using.iter().map(String::as_str).chain(names).map(str::to_owned).collect();
+        Attempt { using, ..hint.clone() }
+    }
+
     /// Reduces a step with [`crate::certificate::Rule::JointInduction`] to its goals, and the statement that
     /// is valid if they are. [`Induction`] states the rule.
     pub(super) fn joint_induction(&mut self, step: &Step) -> Result<(Vec<Goal>, Statement)> {

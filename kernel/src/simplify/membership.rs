@@ -65,22 +65,22 @@ impl Simplifier {
 
     /// A formula that implies `value \in set`, from the bounds of a simplified value.
     ///
-    /// - Premises: the condition of a bound, and `value \notin {c}` for each of its sets that is not within
-    ///   `set`.
+    /// - Premises: the condition of a bound, and `value \notin {c}` or `c \in set` for each of its sets that is not
+    ///   within `set`.
     /// - Side conditions:
     ///   1. The premises are left out only if the value is an integer, and not below the start of a variant
     ///      of `set`.
     /// - Conclusion: `value \in set`.
     /// - Soundness: the value is in one of the sets of the bound, and the premises exclude all that are not
-    ///   within `set`.
+    ///   within `set`, or say that they are.
     fn by_bounds(&mut self, value: &Term, set: &Term) -> Option<Term> {
         let mut conditions = Vec::new();
         for Bound { condition, mut sets } in self.bounds(value) {
             sets.retain(|bounding| !self.is_within(bounding, set));
             // The solver could hardly exclude a larger set than a singleton.
             if sets.iter().all(|other| other.op == Op::Set(SetOp::Singleton)) {
-                let exclusions = and(sets.iter().map(|other| not(&member(value, other))));
-                conditions.push(and([condition, exclusions]));
+                let exclusions = sets.iter().map(|other| self.unless_listed(value, other, set));
+                conditions.push(and([condition].into_iter().chain(exclusions.collect::<Vec<_>>())));
             }
         }
 
@@ -94,6 +94,13 @@ impl Simplifier {
         }
         // The solver is good at scalars, and may know other reasons.
         (!conditions.is_empty() && variants(set).iter().any(is_compound)).then(|| or(conditions))
+    }
+
+    /// The premise of [`Self::by_bounds`] for a singleton. A marker such as `Nil` is outside the set, so the value must differ
+    /// from it; but a constructed member may well be the value.
+    fn unless_listed(&mut self, value: &Term, singleton: &Term, set: &Term) -> Term {
+        let (listed, differs) = (&singleton.args[0], not(&member(value, singleton)));
+        if listed.args.is_empty() { differs } else { or([differs, self.belongs(listed, set)]) }
     }
 }
 

@@ -20,6 +20,10 @@ pub struct Judging {
     pub stops_at_counterexample: bool,
     /// The open obligations that get the solver's full budget, and that the run keeps for an explanation.
     pub only: Option<Selection>,
+    /// Whether the tables are made ready for the proof file.
+    pub keeps_proof: bool,
+    /// The names of the theorems that are conjuncts of the author, in their order.
+    pub conjuncts: Vec<String>,
 }
 
 impl Judging {

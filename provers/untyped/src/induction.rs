@@ -4,6 +4,7 @@
 //! sorted prover, as candidates.
 
 mod proofs;
+mod tables;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,8 +13,9 @@ use anyhow::Result;
 use budget::Work;
 use instances::sampled_counterexamples::supports::SampledSupports;
 use instances::sampled_states::SampledStates;
+use kernel::certificate::ModuleProof;
 use problem::assumption_texts::implicit_texts;
-use problem::ledger::{Assumptions, Finding, Ledger, OpenInduction};
+use problem::ledger::{Assumptions, FilledTable, Finding, Ledger};
 use problem::method::{End, Method, Turn};
 use problem::{Problem, kernel_source};
 use resources::Resources;
@@ -21,7 +23,11 @@ use resources::usage::timed;
 use solver::backend::Limits;
 pub use untyped::Effort;
 use untyped::pool::Pool;
+use untyped::table::Filling;
+pub use untyped::table::Reach;
 use untyped::{Lemma, Outcome, Request, Samples};
+
+pub use self::tables::TablePass;
 
 /// The processor time of one query. A matching loop is slow to use up resource units.
 const CALL_TIME: Duration = Duration::from_secs(3);
@@ -29,6 +35,8 @@ const CALL_TIME: Duration = Duration::from_secs(3);
 /// What the turns of one search share.
 pub struct Inductions {
     settings: Settings,
+    /// The tables of earlier runs, the most promising first.
+    kept: Vec<ModuleProof>,
     /// The passes that each theorem has had.
     passes: BTreeSet<(usize, PassKey)>,
     /// The source, and whether the written proofs had been checked when it was made.
@@ -48,8 +56,8 @@ pub struct Settings {
     pub samples_states: bool,
     /// Whether each proof is announced as soon as it is found.
     pub announces_proofs: bool,
-    /// The names of the conjuncts that the module has saved.
-    pub saved_conjuncts: Vec<String>,
+    /// The names of the author's conjuncts.
+    pub conjuncts: Vec<String>,
     /// The name under which the cache has the results of the queries.
     pub cache_entry: String,
 }
@@ -61,25 +69,26 @@ pub struct Pass<'a> {
     pub effort: Effort,
     /// Formulas that may be invariants.
     pub conjectures: &'a [String],
-    /// The conjuncts of a stored proof. If there are any, nothing else is proposed.
-    pub lemmas: &'a [Lemma],
     /// Whether states are sampled, from which more than types can be proposed.
     pub proposes_clauses: bool,
-    /// Whether the author's conjuncts and the properties are meant to be inductive together.
-    pub is_complete: bool,
-    /// Whether all their goals that stay open are listed.
-    pub lists_open_goals: bool,
 }
 
-impl Pass<'_> {
-    /// The induction of what the author has stated, for which only types are proposed.
-    pub const OF_CONJUNCTS: Self = Self {
-        effort: Effort::Thorough,
-        conjectures: &[],
+/// What the kernel is asked to do for some theorems.
+#[derive(Clone, Copy)]
+struct Job<'a> {
+    pass: Pass<'a>,
+    /// The conjuncts of a stored proof. If there are any, nothing else is proposed.
+    lemmas: &'a [Lemma],
+    /// How the table is filled, if the author's conjuncts and the properties are meant to be inductive together.
+    table: Option<Filling<'a>>,
+}
+
+impl Job<'_> {
+    /// The induction of what is stated, for which only types are proposed.
+    const AS_STATED: Self = Self {
+        pass: Pass { effort: Effort::Thorough, conjectures: &[], proposes_clauses: false },
         lemmas: &[],
-        proposes_clauses: false,
-        is_complete: true,
-        lists_open_goals: false,
+        table: None,
     };
 }
 
@@ -88,7 +97,7 @@ impl Pass<'_> {
 struct PassKey {
     effort: Effort,
     proposes_clauses: bool,
-    lists_open_goals: bool,
+    reach: Option<Reach>,
     conjectures: Vec<String>,
     excluding: Assumptions,
 }
@@ -102,11 +111,7 @@ struct Search<'a> {
 
 impl Method for Search<'_> {
     fn name(&self) -> String {
-        if self.pass.lists_open_goals {
-            "open goals".to_owned()
-        } else {
-            format!("kernel, {:?}", self.pass.effort).to_lowercase()
-        }
+        format!("kernel, {:?}", self.pass.effort).to_lowercase()
     }
 
     fn is_due(&mut self, _: &Ledger) -> bool {
@@ -118,7 +123,7 @@ impl Method for Search<'_> {
         let key = |ledger: &Ledger, theorem: usize| PassKey {
             effort: pass.effort,
             proposes_clauses: pass.proposes_clauses,
-            lists_open_goals: pass.lists_open_goals,
+            reach: None,
             conjectures: pass.conjectures.to_vec(),
             excluding: ledger.violation(theorem).map_or_default(|it| it.excluding.clone()),
         };
@@ -149,15 +154,13 @@ impl Method for Search<'_> {
                 (budget.left() / count(theorems)).saturating_mul(2 * count(&together)).min(budget.left());
             let mut offered = turn.ledger().offer().granted.clone();
             offered.extend(own.excluding.clone());
-            let mut attempted = inductions.search(turn, &together, &offered, *pass, part);
+            let job = Job { pass: *pass, ..Job::AS_STATED };
+            let (mut attempted, _) = inductions.search(turn, &together, &offered, job, part);
 
             // A theorem that the kernel ignores beside another may have a specification of its own.
             attempted.push(first);
             theorems.retain(|theorem| !attempted.contains(theorem));
-            // The author's conjuncts go on in their next turn, which need not pay for the queries so far.
-            if !(pass.is_complete && budget.is_exhausted()) {
-                inductions.passes.extend(attempted.into_iter().map(|theorem| (theorem, own.clone())));
-            }
+            inductions.passes.extend(attempted.into_iter().map(|theorem| (theorem, own.clone())));
         }
         Ok(End::Done)
     }
@@ -181,7 +184,8 @@ impl Method for Replay<'_> {
     fn run(&mut self, turn: &mut Turn<'_>) -> Result<End> {
         let ledger = turn.ledger();
         let mut groups = BTreeMap::<_, (Vec<usize>, Assumptions)>::new();
-        for (theorem, assumptions) in ledger.recalled() {
+        for (theorem, assumptions) in ledger.recalled().iter().filter(|(it, _)| ledger.proof(**it).is_none())
+        {
             let own: Vec<usize> =
                 assumptions.keys().copied().filter(|it| !ledger.offer().granted.contains_key(it)).collect();
             let (theorems, offered) =
@@ -189,10 +193,10 @@ impl Method for Replay<'_> {
             theorems.push(*theorem);
             offered.extend(assumptions.clone());
         }
-        let pass = Pass { lemmas: self.lemmas, ..Pass::OF_CONJUNCTS };
+        let job = Job { lemmas: self.lemmas, ..Job::AS_STATED };
         for (theorems, offered) in groups.values() {
             self.inductions.refresh_source(turn);
-            self.inductions.search(turn, theorems, offered, pass, turn.allowance.budget.left());
+            self.inductions.search(turn, theorems, offered, job, turn.allowance.budget.left());
         }
         Ok(End::Done)
     }
@@ -223,9 +227,10 @@ fn known_facts(problem: &Problem, ledger: &Ledger, theorem: usize) -> BTreeSet<S
 }
 
 impl Inductions {
-    /// Begins without a proof.
-    pub fn new(settings: Settings) -> Self {
-        Self { settings, passes: BTreeSet::new(), source: None, queries: None, overheads: BTreeMap::new() }
+    /// Begins without a proof, but with the tables that earlier runs have kept.
+    pub fn new(settings: Settings, kept: Vec<ModuleProof>) -> Self {
+        let (passes, overheads) = Default::default();
+        Self { settings, kept, passes, source: None, queries: None, overheads }
     }
 
     /// The method that searches for proofs of some theorems. It needs an [offer](Finding::Offered).
@@ -254,24 +259,24 @@ impl Inductions {
     }
 
     /// Searches for proofs of some related theorems under some implicit assumptions. Returns those that the kernel has not
-    /// ignored.
+    /// ignored, and their table if the job has one.
     fn search(
         &mut self,
         turn: &mut Turn<'_>,
         theorems: &[usize],
         offered: &Assumptions,
-        pass: Pass<'_>,
+        job: Job<'_>,
         allowance: Duration,
-    ) -> Vec<usize> {
+    ) -> (Vec<usize>, Option<FilledTable>) {
         let problem = turn.problem;
         let name = |theorem: usize| &problem.facts()[theorem].name;
         let assumptions = implicit_texts(problem, &turn.ledger().offer().sorts, offered);
-        let mut outcome = self.ask_kernel(turn, theorems, &assumptions, pass, allowance);
+        let mut outcome = self.ask_kernel(turn, theorems, &assumptions, job, allowance);
 
-        if !outcome.open_goals.goals.is_empty() {
-            turn.add(Finding::Listed(OpenInduction { open: outcome.open_goals, assumptions }));
-        }
         for theorem in theorems.iter().copied() {
+            if turn.ledger().proof(theorem).is_some() {
+                continue;
+            }
             // A later pass may drop an open conjunct of the author before it learns that the theorem needs it.
             let names_conjunct = turn.ledger().failure(theorem).is_some_and(|it| it.stated.is_some());
             if let Some(induction) = outcome.proofs.swap_remove(name(theorem)) {
@@ -283,7 +288,11 @@ impl Inductions {
                 turn.add(Finding::Open(theorem, failure));
             }
         }
-        theorems.iter().copied().filter(|theorem| !outcome.ignored.contains(name(*theorem))).collect()
+        let attempted: Vec<usize> =
+            theorems.iter().copied().filter(|theorem| !outcome.ignored.contains(name(*theorem))).collect();
+        let filled =
+            outcome.table.map(|table| FilledTable { theorems: attempted.clone(), table, assumptions });
+        (attempted, filled)
     }
 
     fn ask_kernel(
@@ -291,7 +300,7 @@ impl Inductions {
         turn: &mut Turn<'_>,
         theorems: &[usize],
         assumptions: &[String],
-        pass: Pass<'_>,
+        Job { pass, lemmas, table }: Job<'_>,
         allowance: Duration,
     ) -> Outcome {
         let (problem, resources, ledger) = (turn.problem, turn.resources, turn.ledger().clone());
@@ -305,7 +314,7 @@ impl Inductions {
             &theorems
                 .iter()
                 .copied()
-                .filter(|it| is_announced && problem.facts()[*it].root)
+                .filter(|it| is_announced && problem.facts()[*it].root && ledger.proof(*it).is_none())
                 .collect::<Vec<_>>(),
         );
         let on_proof = |theorem: &str| {
@@ -314,19 +323,28 @@ impl Inductions {
             }
         };
 
-        let may_propose = self.settings.adds_invariants && pass.lemmas.is_empty();
+        let may_propose = self.settings.adds_invariants && lemmas.is_empty();
         let wants_samples = may_propose && pass.effort > Effort::Stated && pass.proposes_clauses;
         let model = problem.model.as_ref().filter(|model| model.is_original());
         let sample =
             || model.filter(|_| wants_samples).map(|it| SampledStates::of(it, assumptions, resources.stop));
         let samples = timed(&mut turn.times.search, sample);
         let samples: Vec<&dyn Samples> = samples.iter().flatten().map(|it| it as _).collect();
-        let wants_supports = (pass.is_complete || wants_samples) && self.settings.samples_states;
+        let wants_supports =
+            (table.is_some() || !lemmas.is_empty() || wants_samples) && self.settings.samples_states;
         let supports = model.filter(|_| wants_supports).map(|model| SampledSupports {
             model,
             assumptions,
             stop: resources.stop,
         });
+
+        // In `try`, each conjunct is a theorem too.
+        let is_left_out = |name: &String| {
+            let mut namesakes = problem.theorems().filter(|it| problem.facts()[*it].name == *name);
+            namesakes.next().is_some_and(|theorem| !related.contains(&theorem))
+        };
+        let stated = self.settings.conjuncts.iter().filter(|name| lemmas.is_empty() && !is_left_out(name));
+        let stated: Vec<String> = stated.cloned().collect();
 
         let queries =
             self.queries(&resources, allowance, self.overheads.get(&theorems[0]).copied().unwrap_or(0));
@@ -337,13 +355,12 @@ impl Inductions {
             facts: &known_facts(problem, &ledger, theorems[0]),
             assumptions,
             conjectures: pass.conjectures,
-            stated: if pass.lemmas.is_empty() { &self.settings.saved_conjuncts } else { &[] },
-            lemmas: pass.lemmas,
+            stated: &stated,
+            lemmas,
             may_propose,
             samples: &samples,
             effort: pass.effort,
-            is_complete: pass.is_complete,
-            lists_open_goals: pass.lists_open_goals,
+            table,
             supports: supports.as_ref().map(|it| it as _),
             on_proof: &on_proof,
         };

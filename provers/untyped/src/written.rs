@@ -207,7 +207,9 @@ fn check_leaves(
         is_transitive,
         probes: probe.as_slice(),
         is_false: &is_false,
-        on_result: &|id, is_closed, rlimit| report_progress(&names[&id], is_closed, rlimit, checking),
+        on_result: &|id, is_closed, rlimit| {
+            report_progress(&names[&id], is_closed, rlimit, &checking.resources);
+        },
     };
     let mut outcome = search(problem, &request, budget, checking)?;
 
@@ -227,13 +229,14 @@ fn check_leaves(
     Ok((ClaimResults { module, outcome, answers }, contradiction))
 }
 
-fn report_progress(name: &str, is_closed: bool, rlimit: u64, checking: &Checking<'_>) {
+/// Tells the observer that the kernel has an answer for a step or a cell.
+pub(crate) fn report_progress(name: &str, is_closed: bool, rlimit: u64, resources: &Resources<'_>) {
     let outcome = &if is_closed {
         discharge::Outcome::Proved { core: Vec::new() }
     } else {
         discharge::Outcome::NotProved(NotProved::Unknown(UnknownReason::ResourceLimit))
     };
-    (checking.resources.on_event)(Event::Done(
+    (resources.on_event)(Event::Done(
         name,
         QueryDone { outcome, rlimit, time: Duration::ZERO, is_cached: false },
     ));

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
-use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
+use kernel::certificate::{Certificate, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
 use kernel::{Advisor, Solver, Source};
 use untyped::inductive_subset::{self, Answer};
@@ -72,7 +72,7 @@ fn search_without(
             steps,
         });
     }
-    Ok((Certificate { paxprove_certificate: FORMAT, modules }, report))
+    Ok((Certificate::new(modules), report))
 }
 
 /// All formulas that a step for this module may mention.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexMap;
-use kernel::certificate::Origin;
+use kernel::certificate::{Conjunct, Origin};
 use kernel::check::Checker;
 use kernel::term::Term;
 use kernel::{GoalId, Induction};
@@ -44,6 +44,11 @@ impl Candidate {
     /// Whether it is one of the author's [conjuncts](crate::Request::stated).
     pub(crate) fn is_stated(&self) -> bool {
         self.class == Class::Property && matches!(self.origin, Origin::Conjunction(_))
+    }
+
+    /// What a certificate says of it.
+    pub(crate) fn in_certificate(&self, implied: bool) -> Conjunct {
+        Conjunct { name: self.name.clone(), of: self.origin.clone(), position: self.position, implied }
     }
 }
 

@@ -31,8 +31,21 @@ fn prove(checker: &mut Checker<'_>, mut step: Step, withheld: &BTreeSet<String>)
     checker.step(&step, &step.hints).ok()?.open.is_empty().then_some(step)
 }
 
+/// The laws that an induction needs. One that no goal uses would only add assumptions.
+pub(crate) fn used(laws: &[Step], induction: &Step) -> Vec<Step> {
+    let mut cited: BTreeSet<&String> = induction.hints.values().flat_map(|it| &it.using).collect();
+    let mut used = Vec::new();
+    for law in laws.iter().rev() {
+        if law.rule == Rule::Sum || names(law).iter().any(|it| cited.contains(it)) {
+            cited.extend(law.hints.values().flat_map(|it| &it.using));
+            used.insert(0, law.clone());
+        }
+    }
+    used
+}
+
 /// The names by which hints cite a law, or a signature and its equation.
-pub(crate) fn names(step: &Step) -> Vec<String> {
+fn names(step: &Step) -> Vec<String> {
     let starts: &[&str] = if step.rule == Rule::Law { &["law "] } else { &["signature of ", EQUATION] };
     starts.iter().map(|start| format!("{start}{}", step.subject)).collect()
 }

@@ -2,7 +2,7 @@
 //! well-definedness.
 //!
 //! ```text
-//! source ─types, clauses→ formulas ─samples→ candidates ─search, kernel→ proofs, or open goals
+//! source ─types, clauses→ formulas ─samples→ candidates ─search or table, kernel→ proofs, or open cells
 //! ```
 //!
 //! Only [`pool`], which passes queries to the solver, and `outcome`, which copies the kernel's results, are trusted.
@@ -15,7 +15,6 @@ mod clauses;
 pub mod inductive_subset;
 mod laws;
 mod names;
-mod open_goals;
 mod outcome;
 pub mod pool;
 mod preconditions;
@@ -26,6 +25,7 @@ mod search;
 mod selection;
 mod supports;
 pub mod symbols;
+pub mod table;
 mod text;
 mod thresholds;
 pub mod triggers;
@@ -36,13 +36,13 @@ use std::collections::BTreeSet;
 use kernel::Source;
 use kernel::check::{Checker, Kernel};
 
-pub use self::open_goals::{OpenGoal, OpenGoals};
 pub use self::outcome::{Failure, Lemma, Outcome, Proof, ProvedGoal};
 use self::pool::Pool;
 pub use self::proposals::{TypeFormulas, proposed_types, well_defined_types};
 pub use self::samples::Samples;
 pub use self::selection::Effort;
 pub use self::supports::{Answerer, Support, SupportQuestion, Supports};
+use self::table::{Filling, Reach};
 use self::triggers::Selective;
 
 /// What a search is to prove, and from what.
@@ -69,10 +69,8 @@ pub struct Request<'a> {
     pub samples: &'a [&'a dyn Samples],
     /// The last pass.
     pub effort: Effort,
-    /// Whether the stated conjuncts are meant to be inductive, so that a goal that fails is hard rather than false.
-    pub is_complete: bool,
-    /// Whether a stated conjunct stays a hypothesis when a goal of it fails, so that all such goals are found.
-    pub lists_open_goals: bool,
+    /// If the stated conjuncts are meant to be inductive, how far their [table] is filled. That takes the place of the passes.
+    pub table: Option<Filling<'a>>,
     /// Says which of them a hard goal needs.
     pub supports: Option<&'a dyn Supports>,
     /// Is called with the name of each theorem as soon as it is proved.
@@ -81,11 +79,15 @@ pub struct Request<'a> {
 
 /// Proves as many of the theorems as the pool's budget allows. An error says why the kernel cannot read the module.
 pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
-    let (proposals, laws) = proposals::propose(request, pool)?;
+    let (mut proposals, laws) = match request.table {
+        Some(filling) if filling.reach == Reach::Kept => (Vec::new(), filling.kept_laws()),
+        Some(_) | None => proposals::propose(request, pool)?,
+    };
+    proposals.extend(request.table.iter().flat_map(Filling::kept_conjuncts));
     let mut formulas: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
     formulas.extend_from_slice(request.stated);
     formulas.extend(laws.iter().flat_map(|it| it.formulas.clone()));
-    if !request.samples.is_empty() || request.supports.is_some() || request.lists_open_goals {
+    if !request.samples.is_empty() || request.supports.is_some() || request.table.is_some() {
         formulas.extend(names::declared(request.source));
     }
 

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use indexmap::IndexMap;
-use kernel::certificate::{Conjunct, Origin, Rule, Step};
+use kernel::certificate::{Origin, Rule, Step};
 use kernel::{GoalId, Query};
 use serde::{Deserialize, Serialize};
 
-use crate::open_goals::OpenGoals;
 use crate::search::Search;
 use crate::symbols::variables;
+use crate::table::Table;
 
 /// The results by the name of the theorem. One that the budget has not reached is in neither list.
 #[derive(Debug, Default)]
@@ -21,8 +21,8 @@ pub struct Outcome {
     pub failures: BTreeMap<String, Failure>,
     /// Those that state liveness, or have other premises than the first.
     pub ignored: BTreeSet<String>,
-    /// All goals without a proof, if they were [asked for](crate::Request::lists_open_goals).
-    pub open_goals: OpenGoals,
+    /// The table, if it was [asked for](crate::Request::table), and the work has sufficed for its kept cells.
+    pub table: Option<Table>,
 }
 
 /// The proof of a theorem.
@@ -62,9 +62,9 @@ impl Lemma {
         if let Origin::Formula(text) = &self.of { Some(text) } else { None }
     }
 
-    /// The theorem that states it, if there is one.
-    pub fn theorem(&self) -> Option<&String> {
-        if let Origin::Theorem(name) = &self.of { Some(name) } else { None }
+    /// The theorem or the definition that states it, if there is one.
+    pub fn stated_by(&self) -> Option<&String> {
+        if let Origin::Theorem(name) | Origin::Conjunction(name) = &self.of { Some(name) } else { None }
     }
 }
 
@@ -127,12 +127,7 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
     let mut lemmas = Vec::new();
     for conjunct in needed {
         let candidate = &candidates.all[conjunct];
-        step.conjuncts.push(Conjunct {
-            name: candidate.name.clone(),
-            of: candidate.origin.clone(),
-            position: candidate.position,
-            implied: induction.is_implied(conjunct),
-        });
+        step.conjuncts.push(candidate.in_certificate(induction.is_implied(conjunct)));
 
         let mut uses = BTreeSet::new();
         for goal in induction.goals(conjunct) {
@@ -157,16 +152,7 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
         });
     }
 
-    // A law that no goal uses would only add assumptions.
-    let mut cited: BTreeSet<&String> = step.hints.values().flat_map(|it| &it.using).collect();
-    let mut used_laws = Vec::new();
-    for law in laws.iter().rev() {
-        if law.rule == Rule::Sum || crate::laws::names(law).iter().any(|it| cited.contains(it)) {
-            cited.extend(law.hints.values().flat_map(|it| &it.using));
-            used_laws.insert(0, law.clone());
-        }
-    }
-
+    let used_laws = crate::laws::used(laws, &step);
     let steps: Vec<Step> = used_laws.iter().cloned().chain([step]).collect();
     let of_laws = used_laws.iter().flat_map(|it| it.hints.values()).flat_map(|it| &it.using).map(shown);
     let used: BTreeSet<String> = goals.iter().flat_map(|it| it.core.clone()).chain(of_laws).collect();

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use indexmap::{IndexMap, IndexSet};
-use kernel::certificate::{Origin, Step};
+use kernel::certificate::{Attempt, Origin, Step};
 use kernel::check::Checker;
 use kernel::{CaseKind, GoalId, Induction, Query, Solver};
 
@@ -20,7 +20,7 @@ use crate::pool::Pool;
 use crate::proposals::{Class, Proposal};
 use crate::selection::{Effort, Selector, Stage};
 use crate::supports::{GoalSupports, Support};
-use crate::{Request, Samples, laws, open_goals, preconditions};
+use crate::{Request, Samples, laws, preconditions, table};
 
 /// The most goals that are attempted at once. It does not depend on the number of workers, and so neither do the results.
 pub(crate) const BATCH: usize = 6;
@@ -51,18 +51,21 @@ pub(crate) struct Search<'a, 'k> {
     pub(crate) withheld: BTreeSet<String>,
     /// The added assumptions without which a goal has failed.
     pub(crate) needed_assumptions: BTreeSet<(GoalId, String)>,
-    /// The goals of properties that have had all their stages, if the search lists them and drops no property.
-    pub(crate) given_up: Option<BTreeSet<GoalId>>,
-    /// See [`Request::is_complete`].
+    /// Whether the stated conjuncts are meant to be inductive, so that a goal that fails is hard rather than false.
     is_complete: bool,
     /// The number of stages at which each goal has failed.
     n_failures: BTreeMap<GoalId, usize>,
-    /// For each conjunct, the position of the stage that has last proved a step after the first stage had failed.
-    last_stages: BTreeMap<usize, usize>,
-    /// What that was when a goal came to its second stage.
-    second_stages: BTreeMap<GoalId, usize>,
     /// For each conjunct that is tried as a consequence of the others, the step that has failed before.
     failed_steps: BTreeMap<usize, GoalId>,
+}
+
+/// What a stage means for a goal.
+pub(crate) enum Prepared {
+    Attempt(Attempt),
+    /// It lacks what the stage would select.
+    Skipped,
+    /// A sampled step violates it, although all candidates hold before.
+    False,
 }
 
 pub(crate) fn run(
@@ -135,22 +138,15 @@ pub(crate) fn run(
         supports,
         withheld,
         needed_assumptions: BTreeSet::new(),
-        given_up: request.lists_open_goals.then(BTreeSet::new),
-        is_complete: request.is_complete,
+        is_complete: request.table.is_some() || !request.lemmas.is_empty(),
         n_failures,
-        last_stages: BTreeMap::new(),
-        second_stages: BTreeMap::new(),
         failed_steps,
     };
 
     let ignored = request.theorems.iter().filter(|it| !theorems.contains_key(it)).cloned().collect();
     let mut result = Outcome { ignored, ..Outcome::default() };
-    if request.lists_open_goals {
-        let names = Names::new(request.source, &names::declared(request.source), search.checker);
-        result.open_goals = open_goals::list(&mut search, &names);
-        for (name, conjuncts) in &theorems {
-            outcome::record(&mut search, name, conjuncts, &mut result);
-        }
+    if let Some(filling) = request.table {
+        table::fill(&mut search, request, filling, &theorems, &mut result);
     } else {
         run_passes(&mut search, request, &stated, &theorems, &mut result);
     }
@@ -158,7 +154,7 @@ pub(crate) fn run(
 }
 
 /// The positions of the conjuncts of each of some theorems or formulas.
-type Conjuncts<'r> = IndexMap<&'r String, Vec<usize>>;
+pub(crate) type Conjuncts<'r> = IndexMap<&'r String, Vec<usize>>;
 
 /// Gives the theorems and the stated conjuncts their turns, in one pass for each effort.
 fn run_passes(
@@ -170,7 +166,7 @@ fn run_passes(
 ) {
     let pool = search.pool;
     // An earlier pass would drop the hard conjuncts, and then attempt the others without them.
-    let has_one_pass = request.is_complete || !request.lemmas.is_empty();
+    let has_one_pass = search.is_complete;
     let is_run = |it: &Effort| *it == request.effort || (*it < request.effort && !has_one_pass);
     for effort in
         [Effort::Stated, Effort::Proposed, Effort::Strengthened, Effort::Thorough].into_iter().filter(is_run)
@@ -223,47 +219,71 @@ impl Search<'_, '_> {
     }
 
     /// Gives each goal its next stage, unless one has none left.
-    pub(crate) fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
+    fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
         let mut attempts = Vec::new();
-        for goal in goals.iter().copied() {
-            if self.is_complete
-                && self.n_failures(goal) <= 1
-                && self.induction.cases()[goal.case].kind == CaseKind::Step
-            {
-                self.second_stages.extend(self.last_stages.get(&goal.conjunct).map(|stage| (goal, *stage)));
-            }
-            let (class, case) =
-                (self.candidates.all[goal.conjunct].class, &self.induction.cases()[goal.case]);
-            let Some(stage) =
-                Stage::at(self.position(goal), class, case, &self.candidates, effort, self.is_complete)
-            else {
+        for goal in goals {
+            let Some(stage) = self.next_stage(goal).filter(|it| it.is_in_pass(effort)) else {
                 return self.give_up(goal);
             };
-            if stage.needs_preconditions() && !self.has_preconditions(goal, stage) {
-                *self.n_failures.entry(goal).or_default() += 1;
-                return;
+            match self.prepare(goal, stage) {
+                Prepared::Attempt(attempt) => attempts.push((goal, attempt)),
+                Prepared::False if self.is_complete => return self.give_up(goal),
+                // A clause may exclude the counterexample.
+                Prepared::False | Prepared::Skipped => return self.record_failure(goal),
             }
-            let mut needed = BTreeSet::new();
-            if stage.needs_support() {
-                let Self { supports, induction, candidates, pool, .. } = self;
-                match supports.as_mut().and_then(|it| it.of(goal, induction, candidates, pool)) {
-                    Some(Support { has_counterexample: false, needed: found }) => needed.clone_from(found),
-                    // Otherwise a clause may exclude the counterexample.
-                    Some(_) if self.is_complete => return self.give_up(goal),
-                    Some(_) | None => {
-                        *self.n_failures.entry(goal).or_default() += 1;
-                        return;
-                    }
-                }
-            }
-            attempts.push((goal, Selector { needed: &needed, ..self.selector() }.attempt(goal, stage)));
         }
+        for goal in self.submit(attempts) {
+            self.record_failure(goal);
+        }
+    }
 
+    /// The first stage at which a goal has not failed.
+    pub(crate) fn next_stage(&self, goal: GoalId) -> Option<Stage> {
+        let (class, case) = (self.candidates.all[goal.conjunct].class, &self.induction.cases()[goal.case]);
+        Stage::at(self.n_failures(goal), class, case, &self.candidates, self.is_complete)
+    }
+
+    pub(crate) fn record_failure(&mut self, goal: GoalId) {
+        *self.n_failures.entry(goal).or_default() += 1;
+    }
+
+    /// Selects the hypotheses of a stage.
+    pub(crate) fn prepare(&mut self, goal: GoalId, stage: Stage) -> Prepared {
+        if stage.needs_preconditions() && !self.has_preconditions(goal, stage) {
+            return Prepared::Skipped;
+        }
+        let mut needed = BTreeSet::new();
+        if stage.needs_support() {
+            let Self { supports, induction, candidates, pool, .. } = self;
+            match supports.as_mut().and_then(|it| it.of(goal, induction, candidates, pool)) {
+                Some(Support { has_counterexample: false, needed: found }) => needed.clone_from(found),
+                Some(_) => return Prepared::False,
+                None => return Prepared::Skipped,
+            }
+        }
+        let mut attempt = Selector { needed: &needed, ..self.selector() }.attempt(goal, stage);
+        if stage.is_lean() {
+            let used = self.used_beside(goal);
+            attempt.using.retain(|name| used.contains(name) || self.induction.position(name).is_some());
+        }
+        Prepared::Attempt(attempt)
+    }
+
+    /// The hypotheses in the cores of the goals with the same branch or the same conjunct.
+    fn used_beside(&self, goal: GoalId) -> BTreeSet<&String> {
+        let neighbors = self.costs.keys().filter(|it| it.case == goal.case || it.conjunct == goal.conjunct);
+        neighbors.filter_map(|it| self.induction.proof(*it)).flat_map(|(core, _)| &core.using).collect()
+    }
+
+    /// Has the kernel make some attempts, and returns the goals at which they fail.
+    pub(crate) fn submit(&mut self, attempts: Vec<(GoalId, Attempt)>) -> Vec<GoalId> {
+        let goals: Vec<GoalId> = attempts.iter().map(|(goal, _)| *goal).collect();
+        let mut failed = Vec::new();
         for (goal, (answer, query)) in
             goals.into_iter().zip(self.checker.attempt(&mut self.induction, attempts))
         {
             tracing::debug!(
-                stage = self.position(goal),
+                stage = self.n_failures(goal),
                 is_proved = answer.core.is_some(),
                 answer.rlimit,
                 "goal {}",
@@ -272,15 +292,13 @@ impl Search<'_, '_> {
             if answer.core.is_some() {
                 self.costs.insert(goal, answer.rlimit);
                 self.queries.insert(goal, query.map(Arc::new));
-                if self.position(goal) > 0 && self.induction.cases()[goal.case].kind == CaseKind::Step {
-                    self.last_stages.insert(goal.conjunct, self.position(goal));
-                }
                 let used = self.induction.proof(goal).into_iter().flat_map(|(_, used)| used);
                 self.candidates.all[goal.conjunct].used.extend(used);
             } else {
-                *self.n_failures.entry(goal).or_default() += 1;
+                failed.push(goal);
             }
         }
+        failed
     }
 
     fn selector(&self) -> Selector<'_> {
@@ -337,17 +355,6 @@ impl Search<'_, '_> {
             .any(|it| *it != goal.conjunct && !self.candidates.is_dropped(*it))
     }
 
-    /// The position of a goal's next stage among those that it has. The goals of a conjunct are alike, so the stage that
-    /// has proved the last one goes second.
-    fn position(&self, goal: GoalId) -> usize {
-        let second = self.second_stages.get(&goal).copied().unwrap_or(1);
-        match self.n_failures(goal) {
-            1 => second,
-            n_failures if (2..=second).contains(&n_failures) => n_failures - 1,
-            n_failures => n_failures,
-        }
-    }
-
     pub(crate) fn n_failures(&self, goal: GoalId) -> usize {
         self.n_failures.get(&goal).copied().unwrap_or_default()
     }
@@ -380,17 +387,16 @@ impl Search<'_, '_> {
     }
 
     /// What to report for a failed goal. If its property was not preserved before, that step says more.
-    pub(crate) fn reported_failure(&self, goal: GoalId) -> GoalId {
+    fn reported_failure(&self, goal: GoalId) -> GoalId {
         let is_state = self.induction.cases()[goal.case].kind == CaseKind::State;
         self.failed_steps.get(&goal.conjunct).copied().filter(|_| is_state).unwrap_or(goal)
     }
 
     /// Drops the conjunct of a goal, unless it is a property that may yet follow from the others.
-    fn give_up(&mut self, goal: GoalId) {
+    pub(crate) fn give_up(&mut self, goal: GoalId) {
         let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
         let is_property = self.candidates.all[goal.conjunct].class == Class::Property;
-        let is_first = self.given_up.iter().flatten().all(|it| it.conjunct != goal.conjunct);
-        if is_step && is_property && is_first {
+        if is_step && is_property {
             self.induction.set_implied(goal.conjunct, true);
             if self.induction.is_implied(goal.conjunct) {
                 self.failed_steps.insert(goal.conjunct, goal);
@@ -399,11 +405,6 @@ impl Search<'_, '_> {
         }
 
         let failure = self.reported_failure(goal);
-        if let Some(given_up) = self.given_up.as_mut().filter(|_| is_property) {
-            self.induction.set_implied(goal.conjunct, false);
-            given_up.insert(failure);
-            return;
-        }
         let candidate = &mut self.candidates.all[goal.conjunct];
         tracing::debug!(?candidate.origin, "dropped at {}", self.induction.path(failure).join(" "));
         candidate.failure = Some(failure);

@@ -10,10 +10,14 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
 use crate::symbols::{EQUATION, LISTING, PRODUCT, is_idle_product_law, is_law_of_order, symbols, variables};
+use crate::table::Reach;
 use crate::thresholds::is_intersection_law;
 
 /// The most clauses in one query.
 const MAX_CLAUSES: usize = 100;
+/// The largest budget of a [quick](Reach::Quick) stage, and that of a [short](Reach::Short) one.
+const QUICK: u32 = 150_000;
+const SHORT: u32 = 700_000;
 
 /// A pass over all theorems. Each gives a goal the stages of those before it, and its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,6 +69,8 @@ pub(crate) struct Stage {
     compares_levels: bool,
     /// Whether models select the instances. That costs more for an easy goal, and far less for one with many quantifiers.
     is_guided: bool,
+    /// Whether it has only the assumptions and axioms that neighboring goals have used. Each idle one gives further terms.
+    is_lean: bool,
     depth: [u32; 2],
     rlimit: u32,
 }
@@ -80,6 +86,7 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
         counts_members: false,
         compares_levels: false,
         is_guided: false,
+        is_lean: false,
         depth: [12, 24],
         rlimit,
     }
@@ -119,6 +126,8 @@ const GUIDED_STATED: Stage =
     Stage { selection: Selection::Stated, hides_arithmetic: true, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_SUPPORT: Stage = Stage { selection: Selection::Support, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_FEW: Stage = Stage { hides_arithmetic: true, rlimit: 600_000, ..GUIDED_SUPPORT };
+const GUIDED_LEAN: Stage = Stage { is_lean: true, rlimit: 1_500_000, ..GUIDED_FEW };
+const GUIDED_MEMBERS: Stage = Stage { triggers: Triggers::Members, rlimit: SHORT, ..GUIDED_STATED };
 const GUIDED_ALL: Stage = Stage { selection: Selection::All, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_LONGER: Stage = Stage { rlimit: 10_000_000, ..GUIDED_STATED };
 
@@ -136,9 +145,11 @@ const OF_COMPLETE: &[Stage] = &[
     TYPES,
     STATED,
     GUIDED_FEW,
+    GUIDED_MEMBERS,
     GUIDED_TYPES,
-    GUIDED_STATED,
     ALL,
+    GUIDED_LEAN,
+    GUIDED_STATED,
     GUIDED_SUPPORT,
     GUIDED_ALL,
     DEEP,
@@ -146,6 +157,8 @@ const OF_COMPLETE: &[Stage] = &[
     GUIDED_LONGER,
 ];
 const OF_IMPLIED: &[Stage] = &[STATED, ALL, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
+const OF_IMPLIED_IF_COMPLETE: &[Stage] =
+    &[STATED, ALL, GUIDED_MEMBERS, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
 const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, GUIDED_STATED, DEEP];
 const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
@@ -156,16 +169,16 @@ const OF_CLAUSES: &[Stage] = &[
 ];
 
 impl Stage {
-    /// One of the stages of a goal, if a pass has it.
+    /// One of the stages of a goal.
     pub(crate) fn at(
         wanted: usize,
         class: Class,
         case: &Case,
         candidates: &Candidates,
-        effort: Effort,
         is_complete: bool,
     ) -> Option<Self> {
         let stages = match class {
+            _ if case.kind == CaseKind::State && is_complete => OF_IMPLIED_IF_COMPLETE,
             _ if case.kind == CaseKind::State => OF_IMPLIED,
             Class::Property if is_complete => OF_COMPLETE,
             Class::Property | Class::Conjecture | Class::Predicate | Class::Count | Class::Bound => OF_STATED,
@@ -206,7 +219,27 @@ impl Stage {
         {
             all.insert(position + 1, LEVELS);
         }
-        all.get(wanted).copied().filter(|it| it.effort <= effort)
+        if is_complete && class == Class::Property {
+            all.sort_by_key(|it| it.reach());
+        }
+        all.get(wanted).copied()
+    }
+
+    pub(crate) fn is_in_pass(self, effort: Effort) -> bool {
+        self.effort <= effort
+    }
+
+    /// How far a table must be filled for a cell to get this stage.
+    pub(crate) fn reach(self) -> Reach {
+        match self.rlimit {
+            rlimit if rlimit <= QUICK => Reach::Quick,
+            rlimit if rlimit <= SHORT => Reach::Short,
+            _ => Reach::Long,
+        }
+    }
+
+    pub(crate) fn is_lean(self) -> bool {
+        self.is_lean
     }
 
     pub(crate) fn needs_support(self) -> bool {

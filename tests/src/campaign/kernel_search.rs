@@ -61,8 +61,7 @@ impl KernelSearch {
             may_propose: true,
             samples: &[],
             effort: Effort::Strengthened,
-            is_complete: false,
-            lists_open_goals: false,
+            table: None,
             supports: None,
             on_proof: &|_| {},
         };

@@ -1,14 +1,10 @@
 //! Saves judged conjuncts in their module, as definitions at its end. The prover tries those as auxiliary invariants.
 
-use engine::conjuncts::{Judgment, definitions_text};
-use sorted_prover::answers::Origin;
+use engine::conjuncts::Judgment;
 
 /// The text of the module with the new conjuncts that are not false; `None` if there are none.
-pub fn with_new_conjuncts(Judgment { run, judged, prelude }: &Judgment) -> Option<String> {
-    let new = judged.iter().filter(|it| !it.answer.is_false()).filter_map(|it| {
-        if let Origin::New(text) = &it.origin { Some((it.name.as_str(), text.as_str())) } else { None }
-    });
-    new.clone().next()?;
+pub fn with_new_conjuncts(judgment: &Judgment) -> Option<String> {
+    let (run, new) = (&judgment.run, Some(judgment.new_definitions()).filter(|it| !it.is_empty())?);
 
     let module = run.problem.ast.span;
     let text = &run.problem.sources.files[module.file].text;
@@ -16,5 +12,5 @@ pub fn with_new_conjuncts(Judgment { run, judged, prelude }: &Judgment) -> Optio
     let (before, after) = text.split_at(last_line);
 
     let gap = if before.ends_with("\n\n") { "" } else { "\n" };
-    Some(format!("{before}{gap}{}{after}", definitions_text(new, prelude)))
+    Some(format!("{before}{gap}{new}{after}"))
 }

@@ -49,6 +49,17 @@ pub struct Report<'a> {
     implicit_assumptions: Vec<AssumedSort<'a>>,
     /// The backup of the module, if `--write` has changed it.
     backup: Option<&'a str>,
+    /// The proof file, if `--write` has kept the table in it.
+    proof_file: Option<&'a str>,
+}
+
+/// The files that `--write` or `--skeleton` has written besides the module.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Written<'a> {
+    /// The backup of the module, if that has changed.
+    pub backup: Option<&'a str>,
+    /// The proof file.
+    pub proof_file: Option<&'a str>,
 }
 
 /// A conjunct that an action is not proved to preserve, or the initial predicate to establish.
@@ -58,6 +69,10 @@ struct ListedStep {
     id: String,
     /// What it states.
     claim: String,
+    /// The file and the line of its action, if that is a definition.
+    place: Option<String>,
+    /// The other formulas whose proofs wait for it.
+    waiting: Vec<String>,
     /// Whether it has had all attempts, before the work ran out.
     is_given_up: bool,
 }
@@ -100,7 +115,8 @@ impl<'a> Explained<'a> {
 
         let (reason, evidence) = match &judged.answer {
             Answer::Violated(found) => {
-                let message = found.message.strip_prefix(&format!("invariant `{}` is ", judged.name));
+                let prefixes = ["invariant", "theorem"].map(|noun| format!("{noun} `{}` is ", judged.name));
+                let message = prefixes.iter().find_map(|prefix| found.message.strip_prefix(prefix));
                 let message = message.unwrap_or(&found.message);
                 let reason = format!("{message}{}: {}", place(found.primary.span), found.primary.message);
                 (Some(reason), found.notes.iter().flat_map(|note| note.lines()).map(str::to_owned).collect())
@@ -223,6 +239,7 @@ impl AnswersSoFar {
             open_steps: Vec::new(),
             implicit_assumptions: Vec::new(),
             backup: None,
+            proof_file: None,
         })?;
         report["answers"] = self.answers.values().cloned().collect();
         Ok(serde_json::to_string_pretty(&report)? + "\n")
@@ -241,7 +258,7 @@ pub fn render_rest(
     verdict: &Verdict,
     mut shown: Shown,
     request: &Request,
-    backup: Option<&str>,
+    Written { backup, proof_file }: Written<'_>,
     style: Style,
 ) -> String {
     let Judgment { run, judged, .. } = judgment;
@@ -263,7 +280,8 @@ pub fn render_rest(
 
         out.push('\n');
         report::text::write_added_assumptions(&mut out, verdict, status(judgment, verdict));
-        if selected.is_empty() {
+        let is_step_selected = |step: &OpenStep| run.judging.as_ref().is_some_and(|it| it.selects(&step.id));
+        if selected.is_empty() && !open.iter().any(is_step_selected) {
             out.push_str("note: no open obligation matches `--only`\n");
         }
         if judged.iter().any(|it| matches!(it.answer, Answer::NotProved(Obstacle::Postponed { .. }))) {
@@ -273,6 +291,10 @@ pub fn render_rest(
             out.push_str("note: `-v` shows the other counterexamples\n");
         }
         out.extend(backup.map(|backup| format!("note: the module is changed; its backup is `{backup}`\n")));
+        out.extend(
+            proof_file
+                .map(|file| format!("note: the proof is kept in `{file}`; commit it with the module\n")),
+        );
         let next =
             open_steps::next_step(&open).unwrap_or_else(|| next_step(judgment, request, backup.is_some()));
         out = out + "next: " + &next + "\n";
@@ -290,12 +312,22 @@ fn is_selected(run: &Run, judged: &Judged) -> bool {
 }
 
 /// Renders the JSON report.
-pub fn render_json(judgment: &Judgment, verdict: &Verdict, backup: Option<&str>) -> Result<String> {
+pub fn render_json(
+    judgment: &Judgment,
+    verdict: &Verdict,
+    Written { backup, proof_file }: Written<'_>,
+) -> Result<String> {
     let Judgment { run, judged, .. } = judgment;
     let all = run.problem.diagnostics.iter().chain(run.model.iter().flat_map(|it| &it.diagnostics));
     let errors = all.filter(|it| it.severity == Severity::Error && judged.is_empty());
 
-    let listed_step = |OpenStep { id, claim, is_given_up, .. }| ListedStep { id, claim, is_given_up };
+    let listed_step = |OpenStep { id, claim, place, waiting, is_given_up, .. }| ListedStep {
+        id,
+        claim,
+        place,
+        waiting,
+        is_given_up,
+    };
     let report = Report {
         schema_version: SCHEMA_VERSION,
         exit_code: status(judgment, verdict).code(),
@@ -305,6 +337,7 @@ pub fn render_json(judgment: &Judgment, verdict: &Verdict, backup: Option<&str>)
         open_steps: judgment.open_steps().into_iter().map(listed_step).collect(),
         implicit_assumptions: verdict.proof.iter().flat_map(|it| &it.implicit).map(Into::into).collect(),
         backup,
+        proof_file,
     };
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
@@ -331,7 +364,8 @@ fn abridged(text: &str) -> String {
 }
 
 /// What to do about the most urgent answer.
-fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_written: bool) -> String {
+fn next_step(judgment: &Judgment, request: &Request, is_written: bool) -> String {
+    let Judgment { run, judged, .. } = judgment;
     let first = |is_wanted: fn(&Answer) -> bool| judged.iter().find(|it| is_wanted(&it.answer));
     if let Some(Judged { name, origin, .. }) = first(Answer::is_false) {
         let fix = if *origin == Origin::Property {
@@ -350,9 +384,8 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
         );
     }
 
-    let has_new = judged.iter().any(|it| matches!(it.origin, Origin::New(_)));
-    if has_new && !is_written {
-        "repeat this command with `--write`, which saves the conjuncts".to_owned()
+    if !is_written && !judgment.new_definitions().is_empty() {
+        "repeat this command with `--write`, which saves the conjuncts and their proof".to_owned()
     } else {
         format!("`{}` checks the whole model, and confirms the proof", request.command("", &run.problem.file))
     }

@@ -56,8 +56,14 @@ const TIME_LIMIT: Parameter = optional(
 const JOBS: Parameter = optional("jobs", Kind::Count, Some("--jobs"), "The number of threads.");
 const VERBOSE: Parameter = optional("verbose", Kind::Flag, Some("--verbose"), "Show every finding in full.");
 
-const CONJUNCTS: Parameter =
-    optional("conjuncts", Kind::Texts, None, "State predicates in TLA+, or names of definitions.");
+const CONJUNCTS: Parameter = optional(
+    "conjuncts",
+    Kind::Texts,
+    None,
+    "State predicates in TLA+, definitions, or names of definitions.",
+);
+const FROM: Parameter =
+    optional("from", Kind::Text, Some("--from"), "A file with further conjuncts and definitions.");
 const ONLY: Parameter =
     optional("only", Kind::Texts, Some("--only"), "The ids of the only theorems or obligations to work on.");
 const SEARCH: Parameter =
@@ -115,12 +121,13 @@ const TOOLS: [Tool; 6] = [
         parameters: &[
             FILE,
             CONJUNCTS,
+            FROM,
             optional("all", Kind::Flag, Some("--all"), "Try to prove the others despite a counterexample."),
             optional(
                 "write",
                 Kind::Flag,
                 Some("--write"),
-                "Save the conjuncts in the module, with a backup.",
+                "Save the conjuncts in the module, with a backup, and their proof beside it.",
             ),
             optional(
                 "skeleton",
@@ -165,6 +172,7 @@ const TOOLS: [Tool; 6] = [
             },
             OPTIONAL_FILE,
             CONJUNCTS,
+            FROM,
             CONFIG,
             INCLUDE,
             SEARCH,

@@ -19,7 +19,7 @@ pub(super) fn write_certificate(path: &Path, runs: &[Run]) -> Result<()> {
 
     for (number, certificate) in (1..).zip(families) {
         let path = if number == 1 { path.to_owned() } else { path.with_extension(format!("{number}.json")) };
-        project::files::write(&path, serde_json::to_string_pretty(certificate)? + "\n")?;
+        project::files::write(&path, project::proof_file::to_text(certificate)?)?;
     }
     Ok(())
 }

@@ -80,7 +80,7 @@ pub(super) fn accumulated(step: &Term, call: &Term, accumulator: &Term) -> Optio
         return Some(make(Op::If, vec![condition.clone(), then, otherwise]));
     }
     let position = call.args.iter().position(|it| it == accumulator)?;
-    let mut expected = call.args.to_vec();
+    let mut expected = call.args.clone();
     expected[position] = step.args.get(position)?.clone();
     let is_call = step.op == call.op && step.args[..] == expected[..];
     Join::Add.piece(&expected[position], accumulator).filter(|_| is_call)

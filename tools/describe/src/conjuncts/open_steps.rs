@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use engine::conjuncts::skeleton::OpenStep;
+use indexmap::IndexSet;
 use report::text::Style;
 use verdict::wording::{counted, listed};
 
@@ -18,10 +19,16 @@ pub(super) fn list(steps: &[OpenStep], style: Style) -> String {
     let n_shown = if style.detail > 1 { steps.len() } else { steps.len().min(MAX_LISTED) };
     for step in &steps[..n_shown] {
         let remark = if step.is_given_up { "" } else { " (the work ran out)" };
-        let _ = writeln!(out, "  {}{remark}", step.id);
+        let place = step.place.as_ref().map_or_default(|place| format!(" at {place}"));
+        let _ = writeln!(out, "  {}{place}{remark}", step.id);
     }
     if n_shown < steps.len() {
         let _ = writeln!(out, "  and {} more, which `-v` shows", steps.len() - n_shown);
+    }
+    let waiting: IndexSet<&String> = steps.iter().flat_map(|step| &step.waiting).collect();
+    if !waiting.is_empty() {
+        let waiting: Vec<String> = waiting.into_iter().cloned().collect();
+        let _ = writeln!(out, "waiting for them: {}", listed(&waiting));
     }
     out
 }
@@ -30,7 +37,7 @@ pub(super) fn list(steps: &[OpenStep], style: Style) -> String {
 pub(super) fn next_step(steps: &[OpenStep]) -> Option<String> {
     let explain = "`paxprove explain ID` with the same file and conjuncts shows one";
     if !steps.is_empty() && steps.iter().all(|step| !step.is_given_up) {
-        Some("no step has had all its attempts; run again with a larger `--search`".to_owned())
+        Some("no step has had all its attempts; run again with `--only ID` for one, or with a larger `--search`".to_owned())
     } else if steps.iter().any(|step| step.lemma.is_some()) {
         Some(format!("prove the lemmas that `--skeleton` writes for the open steps; {explain}"))
     } else {

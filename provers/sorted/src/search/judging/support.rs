@@ -16,9 +16,9 @@ use crate::search::prover::Prover;
 /// The other theorems whose conjuncts the kernel's proof of a theorem uses directly.
 pub(super) fn kernel_support(name: &str, proof: &Proof) -> Support {
     let lemmas = || proof.induction.iter().flat_map(|induction| &induction.lemmas);
-    let own = || lemmas().filter(|it| it.theorem().is_some_and(|it| it == name));
+    let own = || lemmas().filter(|it| it.stated_by().is_some_and(|it| it == name));
     let used = || lemmas().filter(|it| own().any(|own| own.uses.contains(&it.name)));
-    let names: IndexSet<&String> = used().filter_map(Lemma::theorem).filter(|it| *it != name).collect();
+    let names: IndexSet<&String> = used().filter_map(Lemma::stated_by).filter(|it| *it != name).collect();
     Support {
         names: names.into_iter().cloned().collect(),
         is_inferred: used().any(|it| it.inferred().is_some()),

@@ -1,0 +1,187 @@
+//! Tests of the proof file: `try --write` keeps the table in it, later runs replay it, and nothing in it is trusted.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::{Value, json};
+
+use crate::program::{assert_output, command_in, project, run_in};
+
+const TICKETS: &str = include_str!("../../examples/Tickets.tla");
+const CONFIG: &str = include_str!("../../examples/Tickets.cfg");
+const CONJUNCTS: &str = include_str!("../../examples/Tickets.conjuncts");
+
+/// A folder in which `try --write` has proved the ticket lock.
+fn proved_tickets(name: &str) -> PathBuf {
+    let folder = project(name, &[("Tickets.tla", TICKETS), ("Tickets.cfg", CONFIG), ("all", CONJUNCTS)]);
+    assert_output(
+        &mut command_in(&folder, "try Tickets --from all --write"),
+        0,
+        "kept in `Tickets.paxproof`",
+    );
+    folder
+}
+
+fn read(folder: &Path, file: &str) -> String {
+    fs::read_to_string(folder.join(file)).expect("a file")
+}
+
+fn edit(folder: &Path, file: &str, old: &str, new: &str) {
+    let text = read(folder, file);
+    assert!(text.contains(old), "{text}");
+    fs::write(folder.join(file), text.replace(old, new)).expect("a writable folder");
+}
+
+/// The turns in the log of a command that succeeds.
+fn turns(folder: &Path, line: &str) -> Vec<String> {
+    let log = assert_output(&mut command_in(folder, &format!("{line} -vv")), 0, "");
+    log.lines().filter_map(|it| Some(it.split_once("turn: ")?.1.split_once(" work=")?.0.to_owned())).collect()
+}
+
+#[test]
+fn a_copy_of_the_folder_is_proved_without_a_search() {
+    let original = proved_tickets("original");
+    let texts = ["Tickets.tla", "Tickets.cfg", "Tickets.paxproof"].map(|file| (file, read(&original, file)));
+    let copy = project("copy", &texts.each_ref().map(|(file, text)| (*file, text.as_str())));
+
+    for line in ["Tickets", "try Tickets", "baseline write Tickets.tla", "baseline check Tickets.tla"] {
+        let mut turns = turns(&copy, line);
+        turns.retain(|turn| !["assumptions", "first pass", "stored proof"].contains(&turn.as_str()));
+        assert_eq!(turns, ["table, kept"], "{line}");
+    }
+    assert_output(
+        &mut command_in(&copy, "confirm Tickets.tla --certificate Tickets.paxproof"),
+        0,
+        "\nCONFIRMED",
+    );
+}
+
+#[test]
+fn writing_again_changes_nothing() {
+    let folder = proved_tickets("again");
+    let files = || ["Tickets.tla", "Tickets.paxproof"].map(|file| read(&folder, file));
+    let before = files();
+    assert_eq!(run_in(&folder, &["try", "Tickets", "--from", "all", "--write"]).0, 0);
+    assert_eq!(files(), before);
+}
+
+#[test]
+fn an_edit_changes_only_the_lines_of_its_cells() {
+    let folder = proved_tickets("edited");
+    let before = read(&folder, "Tickets.paxproof");
+    let withdraw =
+        "Quit(c) == Goto(c, \"waiting\", \"idle\") /\\ UNCHANGED <<ticket, next, serving>>\nNext ==";
+    edit(&folder, "Tickets.tla", "Next ==", withdraw);
+    edit(&folder, "Tickets.tla", "\\/ Leave(c)", "\\/ Leave(c) \\/ Quit(c)");
+    assert_eq!(run_in(&folder, &["Tickets", "--search", "0"]).0, 0);
+    assert_eq!(read(&folder, "Tickets.paxproof"), before);
+
+    assert_eq!(run_in(&folder, &["try", "Tickets", "--write"]).0, 0);
+    let after = read(&folder, "Tickets.paxproof");
+    let (new, old): (Vec<&str>, Vec<&str>) = after.lines().partition(|line| line.contains("\"step.Quit."));
+    assert!(!new.is_empty() && old == Vec::from_iter(before.lines()), "{after}");
+}
+
+#[test]
+fn each_configuration_has_its_own_file() {
+    let folder = project("configured", &[("Tickets.tla", TICKETS), ("Few.cfg", CONFIG), ("all", CONJUNCTS)]);
+    let write = "try Tickets --config Few.cfg --from all --write";
+    assert_output(&mut command_in(&folder, write), 0, "kept in `Tickets.Few.paxproof`");
+    assert!(!turns(&folder, "Tickets --config Few.cfg").contains(&"table, short".to_owned()));
+}
+
+#[test]
+fn a_damaged_file_costs_only_a_warning_until_it_is_replaced() {
+    let folder = proved_tickets("damaged");
+    let intact = read(&folder, "Tickets.paxproof");
+    edit(&folder, "Tickets.paxproof", "\"hints\"", "<<<<<<< ours\n\"hints\"");
+    assert_output(&mut command_in(&folder, "Tickets"), 0, "`Tickets.paxproof` is ignored: ");
+
+    assert_eq!(run_in(&folder, &["try", "Tickets", "--write"]).0, 0);
+    assert_eq!(read(&folder, "Tickets.paxproof"), intact);
+}
+
+#[test]
+fn a_file_as_an_editor_saves_it_is_read() {
+    let folder = proved_tickets("saved");
+    let text = format!("\u{feff}{}", read(&folder, "Tickets.paxproof").replace('\n', "\r\n"));
+    fs::write(folder.join("Tickets.paxproof"), text).expect("a writable folder");
+    assert!(!turns(&folder, "Tickets").contains(&"table, short".to_owned()));
+}
+
+#[test]
+fn no_part_of_a_stale_file_confirms_a_false_theorem() {
+    let folder = proved_tickets("stale");
+    // No small instance shows the difference.
+    edit(
+        &folder,
+        "Tickets.tla",
+        "/\\ ticket[c] = serving /\\",
+        "/\\ (ticket[c] = serving \\/ next > 1000) /\\",
+    );
+    assert_eq!(run_in(&folder, &["Tickets", "--search", "0"]).0, 3);
+
+    let text = read(&folder, "Tickets.paxproof");
+    let is_row = |line: &&str| line.contains("\"step.Enter.") || line.contains("\"position\"");
+    for row in text.lines().filter(is_row).filter(|row| row.ends_with(',')) {
+        for changed in [String::new(), row.replace("\"position\"", "\"implied\":true,\"position\"")] {
+            fs::write(folder.join("changed"), text.replace(row, &changed)).expect("a writable folder");
+            let confirm = "confirm Tickets.tla --certificate changed -j 1";
+            assert_output(&mut command_in(&folder, confirm), 3, "NOT CONFIRMED");
+        }
+    }
+}
+
+/// `Low` is false after a thousand steps. It would follow from `Late`, or from a bound on `Top`.
+const COUNTER: &str = r"---- MODULE Counter ----
+EXTENDS Integers
+CONSTANT Top
+ASSUME Top \in Nat
+VARIABLE x
+Spec == x = 0 /\ [][x < Top /\ x' = x + 1]_x
+THEOREM Low == Spec => [](x \in 0..1000)
+ASSUME Late == Top < 5
+====
+";
+
+/// The exit code of `prove` for a module, if its proof file has these parts and each cell cites these hypotheses.
+fn with_forged_file(
+    module: &str,
+    assumptions: &[&str],
+    laws: &[Value],
+    conjuncts: &[&str],
+    using: &[&str],
+) -> i32 {
+    let inferred = |text: &str| format!("inferred_{}", &blake3::hash(text.as_bytes()).to_hex()[..6]);
+    let mut all = vec![json!({"name": "Low", "of": {"theorem": "Low"}, "position": 0})];
+    all.extend(
+        conjuncts.iter().map(|it| json!({"name": inferred(it), "of": {"formula": it}, "position": 0})),
+    );
+
+    let names: Vec<&str> = all.iter().filter_map(|it| it["name"].as_str()).collect();
+    let hint =
+        json!({"using": ([&names, using, &["ASSUME@1"]].concat()), "depth": [12, 24], "rlimit": 100_000});
+    let cells =
+        names.iter().flat_map(|name| ["init", "step"].map(|kind| (format!("{kind}.{name}"), hint.clone())));
+    let hints = Value::from_iter(cells);
+    let induction = json!({"subject": "Low", "rule": "joint-induction", "conjuncts": all, "hints": hints});
+    let steps = [laws, &[induction, json!({"subject": "Low", "rule": "deduction"})]].concat();
+    let proof = json!({"module": "Counter", "assumptions": assumptions, "steps": steps});
+    let file = json!({"paxprove_certificate": 1, "modules": [proof]}).to_string();
+
+    let folder = project("forged", &[("Counter.tla", module), ("Counter.paxproof", &file)]);
+    let output = command_in(&folder, "Counter.tla --search 0 -vv").output().expect("the program runs");
+    assert!(String::from_utf8_lossy(&output.stderr).contains("goal step"), "the file is replayed");
+    output.status.code().expect("an exit code")
+}
+
+#[test]
+fn a_forged_file_proves_nothing() {
+    let free = &COUNTER.replace("ASSUME Late == Top < 5\n", "");
+    let law = json!({"subject": "Forged", "rule": "law", "formulas": ["Top < 5"]});
+    assert_eq!(with_forged_file(free, &["Top < 5"], &[], &[], &["Top < 5"]), 3);
+    assert_eq!(with_forged_file(free, &[], &[law], &[], &["law Forged"]), 3);
+    assert_eq!(with_forged_file(free, &[], &[], &["Top < 5", "FALSE"], &[]), 3);
+    // A proof may not use an assumption that comes after its theorem.
+    assert_eq!(with_forged_file(COUNTER, &[], &[], &[], &["Late"]), 3);
+}
