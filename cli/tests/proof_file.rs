@@ -179,7 +179,7 @@ fn with_forged_file(
 fn a_forged_file_proves_nothing() {
     let free = &COUNTER.replace("ASSUME Late == Top < 5\n", "");
     let law = json!({"subject": "Forged", "rule": "law", "formulas": ["Top < 5"]});
-    assert_eq!(with_forged_file(free, &["Top < 5"], &[], &[], &["Top < 5"]), 3);
+    assert_eq!(with_forged_file(free, &["Top < 5", "IsFiniteSet(Top)"], &[], &[], &["Top < 5"]), 3);
     assert_eq!(with_forged_file(free, &[], &[law], &[], &["law Forged"]), 3);
     assert_eq!(with_forged_file(free, &[], &[], &["Top < 5", "FALSE"], &[]), 3);
     // A proof may not use an assumption that comes after its theorem.

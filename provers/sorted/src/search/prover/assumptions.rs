@@ -279,8 +279,8 @@ impl Prover<'_> {
             if find(&self.assumptions).is_none() {
                 self.offer(strength)?;
                 let constants = self.assumptions.module.constants.iter_enumerated();
-                let finite =
-                    constants.filter(|(_, it)| statements.contains(&format!("IsFiniteSet({})", it.name)));
+                let sets = constants.filter(|(_, it)| matches!(it.sort, lang::sort::Sort::Set(_)));
+                let finite = sets.filter(|(_, it)| statements.contains(&format!("IsFiniteSet({})", it.name)));
                 self.offer_finiteness(&finite.map(|(id, _)| id).collect::<Vec<_>>());
             }
         }
