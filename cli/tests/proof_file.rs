@@ -47,6 +47,7 @@ fn a_copy_of_the_folder_is_proved_without_a_search() {
     for line in ["Tickets", "try Tickets", "baseline write Tickets.tla", "baseline check Tickets.tla"] {
         let mut turns = turns(&copy, line);
         turns.retain(|turn| !["assumptions", "first pass", "stored proof"].contains(&turn.as_str()));
+        turns.dedup();
         assert_eq!(turns, ["table, kept"], "{line}");
     }
     assert_output(

@@ -106,7 +106,7 @@ impl Schedule<'_, '_> {
             if plan.sorted.judging.keeps_proof {
                 self.turns.free(self.inductions.keeping(in_file))?;
             }
-        } else if !is_kept || plan.has_recorded_proof || plan.inference_time.is_some() {
+        } else if !is_kept || plan.inference_time.is_some() {
             self.retry_as_written(has_start)?;
             self.search_for_proofs(stored)?;
         }
