@@ -71,7 +71,7 @@ pub fn with_twins(
 
         let mut own = BTreeSet::new();
         if let Value::Function(pairs) = value {
-            for (argument, _) in pairs.iter() {
+            for (argument, _) in pairs {
                 collect_scalars(argument, &mut own);
             }
         } else {

@@ -113,6 +113,9 @@ pub(crate) fn fill(
         }
         filler.fill(reach);
     }
+    if filling.reach == Reach::Long {
+        filler.attempt_waiting_consequences();
+    }
     // A step says more than the failed attempt to do without steps.
     let (open, _) = filler.open_cells(filler.roots.clone());
     for conjunct in filler.stated_with(&open, CaseKind::State) {
@@ -167,6 +170,21 @@ impl Filler<'_, '_, '_> {
             let premises = self.premises_of_implied(&needed);
             let mut candidates = not_preserved.into_iter().rev().filter(|it| !premises.contains(it));
             let Some(conjunct) = candidates.find(|it| tried_as_implied.insert(*it)) else { return };
+            self.search.induction.set_implied(conjunct, true);
+        }
+    }
+
+    /// Attempts the steps of the conjuncts that follow from an unproved one, since they may be inductive without it.
+    fn attempt_waiting_consequences(&mut self) {
+        let mut waiting = Vec::from_iter(self.roots.clone());
+        waiting.retain(|it| self.search.induction.is_implied(*it) && !self.open_cells([*it]).0.is_empty());
+        for conjunct in &waiting {
+            self.search.induction.set_implied(*conjunct, false);
+        }
+        self.fill(Reach::Long);
+
+        let (open, _) = self.open_cells(waiting.clone());
+        for conjunct in waiting.into_iter().filter(|it| open.iter().any(|goal| goal.conjunct == *it)) {
             self.search.induction.set_implied(conjunct, true);
         }
     }
