@@ -222,7 +222,7 @@ impl Schedule<'_, '_> {
         let Some(assumptions) = self.inductions.kept_assumptions().filter(|_| self.plan.fills_tables) else {
             return Ok(false);
         };
-        self.turns.free(self.sorted.method(Task::OfferKept(&assumptions)))?;
+        self.turns.free(self.sorted.method(Task::OfferToTables(&assumptions)))?;
         self.turns.free(self.inductions.filling(self.unproved(), TablePass::new(Reach::Kept)))?;
         Ok(self.turns.ledger.unproved().next().is_none())
     }
@@ -309,7 +309,7 @@ impl Schedule<'_, '_> {
         if !self.plan.fills_tables || theorems.is_empty() || self.sorted.is_closed() {
             return Ok(());
         }
-        self.turns.run(self.sorted.method(Task::Offer), Duration::MAX, Charge::Work)?;
+        self.turns.run(self.sorted.method(Task::OfferToTables(&[])), Duration::MAX, Charge::Work)?;
         let method = self.inductions.filling(theorems, pass);
         match share {
             Some(share) => self.turns.offer(method, share),

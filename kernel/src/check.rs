@@ -176,7 +176,12 @@ impl<'a> Checker<'a> {
         let subject = self.subject(&step.subject).filter(|_| {
             !matches!(
                 step.rule,
-                Rule::Recursion | Rule::Postcondition | Rule::Sum | Rule::Signature | Rule::Law
+                Rule::Recursion
+                    | Rule::Postcondition
+                    | Rule::Sum
+                    | Rule::Replay
+                    | Rule::Signature
+                    | Rule::Law
             )
         });
         let result = self.reduce(step, subject).map(|(goals, statements)| {
@@ -222,7 +227,7 @@ impl<'a> Checker<'a> {
             Rule::JointInduction => return self.joint_induction(step).map(|(goals, it)| (goals, vec![it])),
             Rule::Signature => return self.signature(step).map(|(goals, laws)| (goals.reduce().0, laws)),
             Rule::Law => return self.law(step).map(|(goals, law)| (goals.reduce().0, vec![law])),
-            Rule::Sum => return self.folds(name).map(|laws| (Vec::new(), laws)),
+            Rule::Sum | Rule::Replay => return self.folds(name, step.rule).map(|laws| (Vec::new(), laws)),
             _ => {}
         }
 

@@ -57,7 +57,7 @@ use indexmap::IndexMap;
 pub(crate) use self::branches::branches;
 pub(crate) use self::deduction::deduction;
 pub(crate) use self::enabled::enabled;
-pub(crate) use self::folds::fold_laws;
+pub(crate) use self::folds::{fold_laws, replay_laws};
 pub use self::joint::{Case, CaseKind, GoalId, Induction};
 pub(crate) use self::liveness::liveness;
 pub(crate) use self::recursion::recursion;

@@ -11,6 +11,7 @@ mod domains;
 mod goals;
 mod inclusion;
 mod integers;
+mod last_index;
 mod membership;
 mod relevance;
 mod typing;
@@ -30,6 +31,8 @@ const MAX_STEPS: usize = 60_000;
 /// The state while one goal is simplified.
 #[derive(Default)]
 pub(crate) struct Simplifier {
+    /// Whether the last index of a longer sequence is [split off](Self::with_last_apart).
+    splits_last: bool,
     /// The formulas that are true where the current term matters.
     assumed: IndexSet<Term>,
     /// The conjuncts of the assumed formulas, each with its formula.
@@ -86,6 +89,11 @@ struct Remembered<T> {
 }
 
 impl Simplifier {
+    /// A simplifier without assumptions.
+    pub(crate) fn new(splits_last: bool) -> Self {
+        Self { splits_last, ..Self::default() }
+    }
+
     /// Assumes a formula from now on, and with it its conjuncts. Those of `~(A \/ B)` are `~A` and `~B`.
     pub(crate) fn assume(&mut self, formula: &Term) {
         if !self.assumed.insert(formula.clone()) {

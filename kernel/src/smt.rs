@@ -7,6 +7,7 @@
 mod axioms;
 mod definitions;
 mod encode;
+mod folding;
 mod laws;
 mod offsets;
 mod printer;

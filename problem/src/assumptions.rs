@@ -10,6 +10,7 @@
 
 mod atoms;
 mod conditions;
+mod ground_facts;
 mod witnesses;
 
 use std::collections::BTreeSet;
@@ -32,6 +33,7 @@ use lang::typed::{
 };
 use verdict::wording::listed;
 
+pub use self::ground_facts::add_ground_facts;
 use crate::sizes::{Sizing, statements};
 
 /// With more model values of one sort than this, a single assumption states that all are distinct.
@@ -115,8 +117,12 @@ impl Exclusion {
 }
 
 /// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have
-/// yet. Returns whether there are any.
-pub fn add_model_assumptions(module: &mut Module, model: &ConfiguredModel, strength: Strength) -> bool {
+/// yet. Returns the texts of those, and of the ones that it has.
+pub fn add_model_assumptions(
+    module: &mut Module,
+    model: &ConfiguredModel,
+    strength: Strength,
+) -> Vec<String> {
     let constants = generalized_constants(module, model);
     atoms::assume_distinct_tags(module, &constants);
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
@@ -126,9 +132,20 @@ pub fn add_model_assumptions(module: &mut Module, model: &ConfiguredModel, stren
     for constant in &constants {
         generator.outside_variants(constant, &constants, model);
     }
-    let mut proposed = generator.candidates;
+    let proposed = generator.candidates;
+    add_true_candidates(module, model, proposed, strength)
+}
+
+/// Adds the candidates that are true of the model, unless the module has them. Returns the texts of all true ones.
+fn add_true_candidates(
+    module: &mut Module,
+    model: &ConfiguredModel,
+    mut proposed: Vec<Candidate>,
+    strength: Strength,
+) -> Vec<String> {
     proposed.retain(|candidate| !has_misleading_text(module, &candidate.formula));
     let mut candidates = true_and_needed(module, model, proposed);
+    let texts = candidates.iter().map(|it| it.text.clone()).collect();
     let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
     let stated: Vec<Expr> = stated.flat_map(|fact| build::conjuncts(&fact.statement)).collect();
     let mut names: BTreeSet<String> = module.facts.iter().map(|fact| fact.name.clone()).collect();
@@ -140,7 +157,7 @@ pub fn add_model_assumptions(module: &mut Module, model: &ConfiguredModel, stren
         add_assumption(module, candidate);
     }
     module.may_disable_actions |= !model.family().kept.is_empty() || (has_new && strength > Strength::Basic);
-    has_new
+    texts
 }
 
 /// Whether a formula applies a definition that has the name of a built-in operator. The text of an implicit assumption

@@ -43,8 +43,8 @@ pub enum Finding {
     Filled(FilledTable),
     /// The kernel has replayed this table as it is to be kept.
     Replayed(ModuleProof),
-    /// The kept tables have made these assumptions, and every table may make them again.
-    Kept(Assumptions),
+    /// Every table may make these assumptions: the ground facts, and those that the kept tables have made.
+    ForTables(Assumptions),
     /// No proof of it is wanted but the written one, and no automatic proof may assume it.
     Closed(usize),
     /// What every proof may assume.
@@ -120,7 +120,7 @@ pub struct Ledger {
     failures: BTreeMap<usize, Failure>,
     tables: Vec<Arc<FilledTable>>,
     replayed: Vec<Arc<ModuleProof>>,
-    kept_assumptions: Assumptions,
+    table_assumptions: Assumptions,
     closed: BTreeSet<usize>,
     offer: Arc<Offer>,
     recalled: BTreeMap<usize, Assumptions>,
@@ -166,7 +166,7 @@ impl Ledger {
                 self.tables.push(Arc::new(filled));
             }
             Finding::Replayed(table) => self.replayed.push(Arc::new(table)),
-            Finding::Kept(assumptions) => self.kept_assumptions.extend(assumptions),
+            Finding::ForTables(assumptions) => self.table_assumptions.extend(assumptions),
             Finding::Closed(theorem) => self.closed.extend([theorem]),
             Finding::Offered(offer) => self.offer = Arc::new(offer),
             Finding::Recalled(theorem, assumptions) => self.recalled.extend([(theorem, assumptions)]),
@@ -258,9 +258,9 @@ impl Ledger {
         self.replayed.iter().map(Arc::as_ref)
     }
 
-    /// The implicit assumptions of the kept tables.
-    pub fn kept_assumptions(&self) -> &Assumptions {
-        &self.kept_assumptions
+    /// The implicit assumptions that only tables may make.
+    pub fn table_assumptions(&self) -> &Assumptions {
+        &self.table_assumptions
     }
 
     /// Whether a theorem is neither attempted nor assumed.
@@ -287,7 +287,7 @@ impl Ledger {
         let is_implicit = |fact: &&usize| {
             self.offer.granted.contains_key(fact)
                 || self.violations.values().any(|it| it.excluding.contains_key(fact))
-                || self.kept_assumptions.contains_key(fact)
+                || self.table_assumptions.contains_key(fact)
                 || self.recalled.get(&theorem).is_some_and(|it| it.contains_key(fact))
         };
         proof.uses.iter().filter(is_implicit).all(|fact| satisfied.contains(fact))
@@ -306,7 +306,7 @@ impl Finding {
             Self::Open(theorem, _) => ("open", Some(theorem)),
             Self::Filled(_) => ("table", None),
             Self::Replayed(_) => ("table to keep", None),
-            Self::Kept(_) => ("kept assumptions", None),
+            Self::ForTables(_) => ("assumptions for tables", None),
             Self::Closed(theorem) => ("closed", Some(theorem)),
             Self::Offered(_) => ("assumptions", None),
             Self::Recalled(theorem, _) => ("recalled", Some(theorem)),

@@ -130,12 +130,14 @@ pub enum Rule {
     /// The first formula, which is about the recursive definition, holds by induction on the second, a measure.
     Postcondition,
     /// The recursive definition has a signature. The formulas are a precondition on its parameters, a
-    /// postcondition on its value, and a measure; they take their arguments by position. The subject `F#2` is
-    /// the second recursive definition with the name `F`.
+    /// postcondition on its value, and a measure; they take their arguments by position. The postcondition may take
+    /// the parameters before the value. The subject `F#2` is the second recursive definition with the name `F`.
     Signature,
     /// The recursive definitions with this name are sums or selections, and have the laws of those. A formula
     /// `RECURSIVE F(_) F(x) == e` adds such a definition to the module.
     Sum,
+    /// The recursive definitions with this name update an accumulator with each item of a sequence, and have the laws of that.
+    Replay,
     /// The formula is about constants, and follows from earlier results. Later hints call it `law` and the subject.
     Law,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.
@@ -237,6 +239,14 @@ pub struct Attempt {
     /// Whether each quantified formula also has a name, so that two copies of it match at once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub names: bool,
+    /// Whether each existential formula about the state has a name, which the same formula before a set has grown implies.
+    /// Without `unfold`, the quantified hypotheses say only that name of such a formula in a definition. With `simplify`, an
+    /// image or an existential formula over an appended sequence is the old one and the new item.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub fold: bool,
+    /// Whether any two calls of a recursive definition have their operands compared by extensionality.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub operands: bool,
     /// Whether a membership in a constructed set stays beside its expansion, for triggers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub sets: bool,

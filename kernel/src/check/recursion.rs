@@ -6,7 +6,7 @@ use lang::ids::Id;
 use lang::resolved::DefId;
 
 use super::{Checker, formula};
-use crate::certificate::Step;
+use crate::certificate::{Rule, Step};
 use crate::load::Loaded;
 use crate::logic::{as_formula, as_value};
 use crate::rules::{self, Clause, Goal, Induction, Statement};
@@ -54,7 +54,8 @@ impl<'a> Checker<'a> {
         let Definition { call, params, body, is_function, .. } = self.definition(id)?;
 
         let translate = &mut |clause: Clause, args: &[Term]| {
-            self.translator.body(clause_definition(self.loaded, step, clause, args.len())?, args)
+            let (id, args) = clause_definition(self.loaded, step, clause, args)?;
+            self.translator.body(id, args)
         };
         let [goal, law, equation] = rules::signature(&call, &params, &body, is_function, translate)?;
 
@@ -95,18 +96,24 @@ impl<'a> Checker<'a> {
         Ok((goals, vec![Statement::new(&name, &claim)?]))
     }
 
-    /// The laws of a step with the rule `sum`, for all definitions with this name. [`rules::fold_laws`] states
-    /// the rule.
-    pub(super) fn folds(&mut self, name: &str) -> Result<Vec<Statement>, String> {
+    /// The laws of a step with the rule `sum` or `replay`, for all definitions with this name. [`rules::fold_laws`] and
+    /// [`rules::replay_laws`] state the rules.
+    pub(super) fn folds(&mut self, name: &str, rule: Rule) -> Result<Vec<Statement>, String> {
         let (mut laws, mut symbols) = (Vec::new(), IndexSet::new());
         for id in self.recursive_definitions(name) {
             let Definition { call, params, body, is_function, .. } = self.definition(id)?;
             // Equal copies of a definition share their symbol, and so their laws.
-            if symbols.insert(call.op.clone()) {
+            if !symbols.insert(call.op.clone()) {
+                continue;
+            }
+            if rule == Rule::Sum {
                 laws.extend(rules::fold_laws(&call, &params, &body, is_function));
+            } else if !is_function {
+                laws.extend(rules::replay_laws(&call, &params, &body));
             }
         }
-        if laws.is_empty() { Err(format!("`{name}` is neither a sum nor a selection")) } else { Ok(laws) }
+        let lack = if rule == Rule::Sum { "neither a sum nor a selection" } else { "no replay" };
+        if laws.is_empty() { Err(format!("`{name}` is {lack}")) } else { Ok(laws) }
     }
 
     /// The recursive definitions with a name, in order. Local definitions and instances can repeat a name.
@@ -124,7 +131,7 @@ impl<'a> Checker<'a> {
     /// Translates a recursive definition.
     fn definition(&mut self, id: DefId) -> Result<Definition, String> {
         let Loaded { module, sources, .. } = self.loaded;
-        // This is a side condition of the rules `recursion`, `signature` and `sum`. They treat other operators
+        // This is a side condition of all rules about recursion. They treat other operators
         // as given, so none of those may depend on this one.
         if is_mutually_recursive(module, id) {
             return Err("there is no rule for mutual recursion".to_owned());
@@ -143,14 +150,24 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// The definition that holds a clause of a step with the rule `signature`, which must take `n_args` arguments.
-fn clause_definition(loaded: &Loaded, step: &Step, clause: Clause, n_args: usize) -> Result<DefId, String> {
-    let id = step.formulas.get(clause as usize).and_then(|text| loaded.formulas.get(text));
-    let id = id.filter(|id| loaded.module.defs[**id].params.len() == n_args);
-    let id = *id.ok_or("the formulas do not fit the definition")?;
+/// The definition that holds a clause of a step with the rule `signature`, and the arguments that it takes: all, or for a
+/// postcondition perhaps only the value.
+fn clause_definition<'t>(
+    loaded: &Loaded,
+    step: &Step,
+    clause: Clause,
+    args: &'t [Term],
+) -> Result<(DefId, &'t [Term]), String> {
+    const MISFIT: &str = "the formulas do not fit the definition";
+    let id = *step.formulas.get(clause as usize).and_then(|text| loaded.formulas.get(text)).ok_or(MISFIT)?;
+    let args = match (clause, loaded.module.defs[id].params.len()) {
+        (_, n_params) if n_params == args.len() => args,
+        (Clause::Postcondition, 1) => &args[args.len() - 1..],
+        _ => return Err(MISFIT.to_owned()),
+    };
     // This is side condition 7 of the rule. Under `ENABLED`, a prime does not raise the level of the result.
     if loaded.module.defs[id].primed.contains(&true) {
         return Err("a signature primes one of its parameters".to_owned());
     }
-    Ok(id)
+    Ok((id, args))
 }

@@ -85,7 +85,7 @@ impl Discharger<'_> {
             reduced.claim = without_stuttering(&reduced.claim);
         }
         if attempt.simplify {
-            let n_steps = reduced.simplify(claimed);
+            let n_steps = reduced.simplify(claimed, Simplifier::new(attempt.fold));
             self.solver.count_steps(n_steps);
         }
         reduced
@@ -164,8 +164,7 @@ impl Reduced<'_> {
     /// - Conclusion: the new guards are equivalent to the old ones, and the new claim implies the old one.
     /// - Soundness: each guard is rewritten to an equivalent formula, given the hypotheses and the guards
     ///   before it.
-    fn simplify(&mut self, claimed: &Claim<'_>) -> usize {
-        let mut simplifier = Simplifier::default();
+    fn simplify(&mut self, claimed: &Claim<'_>, mut simplifier: Simplifier) -> usize {
         for hypothesis in &self.selected {
             simplifier.assume(&hypothesis.formula);
         }

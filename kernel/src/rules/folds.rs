@@ -4,11 +4,13 @@
 //! [`traversal`] recognizes how `p` is consumed, and [`join`] how the pieces are joined.
 
 mod join;
+mod replay;
 mod traversal;
 
 use indexmap::IndexMap;
 
-use self::join::{Join, accumulated};
+use self::join::{Join, updated};
+pub(crate) use self::replay::replay_laws;
 use self::traversal::Traversal;
 use super::selections::selection_laws;
 use super::sums::sum_laws;
@@ -31,7 +33,7 @@ use crate::term::{Op, SetOp, Term};
 ///    `p` and some term `next`, the test `done` and `next` are those of a [`Traversal`].
 /// 2. In each of its cases, the step [joins](Join::piece) a piece to the call that has `next` for `p`, and all
 ///    other parameters unchanged. In an operator whose base is another parameter, the *accumulator*, each case may
-///    instead be that call with the piece [added to the accumulator](accumulated).
+///    instead be that call with the piece [added to the accumulator](updated).
 /// 3. The piece has no recursive call and no accumulator, and mentions `p` only through the current item.
 /// 4. The base has no recursive call, and does not mention `p`.
 /// 5. The guard of the traversal has no recursive call and no accumulator.
@@ -71,6 +73,28 @@ pub(crate) fn fold_laws(call: &Term, params: &[Term], body: &Term, is_function: 
         Vec::new()
     };
     groups.into_iter().map(|laws| laws.into_statement(name_of(call))).collect()
+}
+
+/// The body `IF is_done THEN base ELSE step` of a recursion.
+struct Branches<'a> {
+    /// The test that ends it.
+    is_done: Term,
+    /// Its value then.
+    base: &'a Term,
+    /// Its value otherwise.
+    step: &'a Term,
+}
+
+impl<'a> Branches<'a> {
+    /// Reads a conditional whose branches may be the other way around. `operator` is that of the recursive definition.
+    fn of(body: &'a Term, operator: &Op) -> Option<Self> {
+        let (Op::If, [condition, then, otherwise]) = (&body.op, &body.args[..]) else { return None };
+        Some(if mentions(then, operator) {
+            Self { is_done: not(condition), base: otherwise, step: then }
+        } else {
+            Self { is_done: condition.clone(), base: then, step: otherwise }
+        })
+    }
 }
 
 /// A fold, in terms of its variables. If `guard` holds and `set` is finite, then `value` joins `base` and the
@@ -127,12 +151,7 @@ impl Fold {
         body: &Term,
         join: Join,
     ) -> Option<Self> {
-        let (Op::If, [condition, then, otherwise]) = (&body.op, &body.args[..]) else { return None };
-        let steps_first = mentions(then, operator);
-        let is_done = if steps_first { not(condition) } else { condition.clone() };
-        let base = if steps_first { otherwise } else { then };
-        let step = if steps_first { then } else { otherwise };
-
+        let Branches { is_done, base, step } = Branches::of(body, operator)?;
         let element = Term::fresh("x");
         // This stands for the current item while the piece is checked, since the item may mention `param`.
         let placeholder = Term::fresh("item");
@@ -146,7 +165,10 @@ impl Fold {
             let may_accumulate = join == Join::Add && value.op == *operator && variables.contains(base);
             let (piece, accumulator) = match join.piece(step, &call) {
                 Some(piece) => (piece, None),
-                None if may_accumulate && let Some(piece) = accumulated(step, &call, base) => {
+                None if may_accumulate
+                    && let Some(piece) =
+                        updated(step, &call, base).and_then(|sum| join.piece(&sum, base)) =>
+                {
                     (piece, Some(base))
                 }
                 None => continue,
@@ -209,7 +231,7 @@ impl Fold {
 
 /// Some laws of a fold, which a hint selects together.
 pub(super) struct Laws {
-    /// The first word of their name: `sum`, `order`, `product`, `update` or `selection`.
+    /// The first word of their name: `sum`, `order`, `product`, `update`, `selection` or `replay`.
     pub(super) kind: &'static str,
     /// The laws, each made by [`law`].
     pub(super) formulas: Vec<Term>,

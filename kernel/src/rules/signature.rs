@@ -15,7 +15,7 @@ use crate::term::{Level, Op, Term};
 pub(crate) enum Clause {
     /// A predicate of the parameters.
     Precondition,
-    /// A predicate of the value of a call.
+    /// A predicate of the arguments of the measure, followed by the value of the call.
     Postcondition,
     /// A function of the parameters, followed by the argument if the definition is a recursive function.
     Measure,
@@ -35,7 +35,7 @@ type Translate<'a> = &'a mut dyn FnMut(Clause, &[Term]) -> Result<Term>;
 ///
 /// - The body terminates: for each call on which it depends, the arguments are admissible, the measure of the
 ///   parameters is in `Nat`, and that of the arguments is a smaller integer.
-/// - The body keeps the postcondition: it satisfies it if all these calls do.
+/// - The body keeps the postcondition: it satisfies it if all these calls do, each with its own arguments.
 ///
 /// # Side conditions
 ///
@@ -95,11 +95,13 @@ pub(crate) fn signature(
     let descent = Descent { call, params, domain, measure: &measure };
     let terminates = calls.satisfy(&body, &mut |inner| descent.allows(inner, translate))?;
 
-    let mut postcondition =
-        |result: &Term| translate(Clause::Postcondition, std::slice::from_ref(result)).map(as_formula);
-    let is_kept = implies(&calls.satisfy(&body, &mut postcondition)?, postcondition(&body)?);
+    let mut postcondition = |arguments: &[Term], result: &Term| {
+        translate(Clause::Postcondition, &[arguments, std::slice::from_ref(result)].concat()).map(as_formula)
+    };
+    let of_calls = calls.satisfy(&body, &mut |inner| postcondition(&descent.arguments(inner), inner))?;
+    let is_kept = implies(&of_calls, postcondition(&variables, &body)?);
     let goal = implies(&premise, and([terminates, is_kept]));
-    let law = forall(&variables, triggered(&value, implies(&premise, postcondition(&value)?)));
+    let law = forall(&variables, triggered(&value, implies(&premise, postcondition(&variables, &value)?)));
 
     // Side condition 4: the order of the induction is given before the definition is.
     let is_circular = mentions(&premise, &call.op) || mentions(&measure, &call.op);
@@ -132,23 +134,28 @@ struct Descent<'a> {
 }
 
 impl Descent<'_> {
+    /// The arguments of the measure for a recursive call. That of a function is `f[y]` with the same parameters.
+    fn arguments(&self, inner: &Term) -> Vec<Term> {
+        if self.domain.is_some() {
+            [self.params, &inner.args[1..]].concat()
+        } else {
+            inner.args[..self.params.len()].to_vec()
+        }
+    }
+
     /// The formula that a recursive call has admissible arguments and a smaller measure.
     fn allows(&self, inner: &Term, translate: Translate<'_>) -> Result<Term> {
         let n_params = self.params.len();
-        let arguments;
-        let is_admissible;
-        if let Some(domain) = &self.domain {
-            // The call is `f[y]` with the same parameters, so the precondition still holds.
-            arguments = [self.params, &inner.args[1..]].concat();
-            is_admissible = member(&inner.args[1], domain);
+        let arguments = self.arguments(inner);
+        let is_admissible = if let Some(domain) = &self.domain {
+            // The parameters are the same, so the precondition still holds.
+            member(&inner.args[1], domain)
         } else if inner.args[n_params..] != self.call.args[n_params..] {
             // Side condition 3: the operands after the parameters are the state that the call is about.
-            arguments = self.params.to_vec();
-            is_admissible = truth(false);
+            truth(false)
         } else {
-            arguments = inner.args[..n_params].to_vec();
-            is_admissible = as_formula(translate(Clause::Precondition, &arguments)?);
-        }
+            as_formula(translate(Clause::Precondition, &arguments)?)
+        };
         let smaller = as_value(translate(Clause::Measure, &arguments)?);
         Ok(and([is_admissible, is_natural(self.measure), is_integer(&smaller), less(&smaller, self.measure)]))
     }

@@ -171,6 +171,9 @@ impl Simplifier {
     ///   same holds of `CHOOSE`, which is extensional in `x \in S /\ e(x)`.
     fn with_binder(&mut self, op: &Op, domain: &Term, binder: &Term) -> Term {
         let domain = self.simplified(domain);
+        if let Some(parts) = self.with_last_apart(op, &domain, binder) {
+            return parts;
+        }
         let (variable, body) = open_fresh(binder);
         let body = self.under(&member(&variable, &domain), |this| this.simplified(&body));
         // Side condition 1 is needed because the domain may be empty.

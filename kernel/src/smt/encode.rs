@@ -13,6 +13,7 @@ use indexmap::{IndexMap, IndexSet};
 
 use super::axioms::axiom;
 use super::definitions::open_all;
+use super::folding::NormalForms;
 use super::tree::Smt;
 use crate::Result;
 use crate::certificate::Attempt;
@@ -48,6 +49,10 @@ pub(crate) struct Encoding {
     pub(super) shares: bool,
     /// See [`Attempt::names`].
     names_quantifiers: bool,
+    /// See [`Attempt::fold`].
+    folds: bool,
+    /// Whether the existential formulas in the definitions of a quantified hypothesis are only named.
+    hides_witnesses: bool,
     /// See [`Attempt::sets`].
     keeps_sets: bool,
     /// See [`Attempt::thresholds`].
@@ -62,12 +67,14 @@ impl Encoding {
     /// The encoding that an attempt asks for.
     pub(crate) fn of(attempt: &Attempt) -> Self {
         Self {
-            unfolds: attempt.unfold || attempt.simplify,
+            unfolds: attempt.unfold || attempt.simplify || attempt.fold,
             has_laws: attempt.laws,
             has_finiteness: attempt.finiteness,
             has_injections: attempt.injections,
             shares: attempt.simplify,
             names_quantifiers: attempt.names,
+            folds: attempt.fold,
+            hides_witnesses: attempt.fold && !attempt.unfold,
             keeps_sets: attempt.sets,
             hides_thresholds: attempt.thresholds,
             // Instances nest products ever deeper, and Z3 does not count its work on those.
@@ -90,6 +97,8 @@ pub(crate) struct Encoder {
     predicates: IndexMap<Term, Term>,
     /// The first predicate with each encoding.
     by_body: IndexMap<EncodedPredicate, Term>,
+    /// The normal forms of the folded formulas so far.
+    normal_forms: NormalForms,
 }
 
 /// The encoding of an unexpanded predicate.
@@ -113,6 +122,8 @@ struct Walk<'a> {
     is_goal: bool,
     /// Whether the formula has triggers, which nothing may separate from their quantifiers.
     is_axiom: bool,
+    /// Whether the current term is in the body of a call that is under a quantifier.
+    is_in_definition: bool,
     /// See [`Encoded::named`].
     named: IndexSet<Term>,
     /// The number of terms so far.
@@ -127,7 +138,15 @@ impl Encoder {
 
     /// Begins a formula outside all quantifiers.
     fn walk(&mut self) -> Walk<'_> {
-        Walk { encoder: self, depth: 0, is_goal: false, is_axiom: false, named: IndexSet::new(), n_nodes: 0 }
+        Walk {
+            encoder: self,
+            depth: 0,
+            is_goal: false,
+            is_axiom: false,
+            is_in_definition: false,
+            named: IndexSet::new(),
+            n_nodes: 0,
+        }
     }
 
     /// Encodes a hypothesis, or the negation of a goal.

@@ -11,7 +11,7 @@ use super::quantifiers::{Universal, one_point, prenex, quantified};
 use super::tree::{Smt, TRIGGER};
 use super::{Annotation, TriggerPolicy};
 use crate::certificate::Triggers;
-use crate::term::{Op, Term};
+use crate::term::{Op, Symbol, Term};
 
 /// The state while the assertions of one query are printed.
 pub(super) struct Printer<'a> {
@@ -64,13 +64,16 @@ impl<'a> Printer<'a> {
         self.text += ")\n";
     }
 
-    /// The declarations, followed by the assertions.
-    pub(super) fn finish(self) -> String {
+    /// The declarations, followed by the assertions. See [`crate::certificate::Attempt::operands`].
+    pub(super) fn finish(self, compares_operands: bool) -> String {
         let mut text = String::new();
         for (id, Declaration { key, arity }) in self.symbols.iter().enumerate() {
             let sort = if key.is_formula() { "Bool" } else { "U" };
             let _ = writeln!(text, "(declare-fun s{id} ({}) {sort})", vec!["U"; *arity].join(" "));
             state_literal(&mut text, id, key);
+            if compares_operands && matches!(key.op, Op::Symbol(Symbol::Recursive(_), _)) && *arity > 0 {
+                compare_operands(&mut text, id, *arity);
+            }
             if matches!(key.op, Op::Call(_)) {
                 for (earlier_id, earlier) in self.symbols.iter().take(id).enumerate() {
                     if earlier.key.op == key.op && earlier.arity == *arity {
@@ -184,6 +187,26 @@ fn link_versions(text: &mut String, id: usize, other_id: usize, arity: usize) {
         text,
         "(assert (forall ({}) (! (and (touch {first}) (touch {second})) :pattern ({first}) :pattern ({second}))))",
         binders(&variables)
+    );
+}
+
+/// Applies extensionality to the operands of any two applications of a symbol, which are equal if those are. The assertion is
+/// true, since `apart` means `#`.
+fn compare_operands(text: &mut String, id: usize, arity: usize) {
+    let variables: Vec<u32> = (0..).take(2 * arity).collect();
+    let (first, second) = variables.split_at(arity);
+    let call =
+        |operands: &[u32]| operands.iter().fold(format!("(s{id}"), |call, x| format!("{call} x{x}")) + ")";
+    let cases = first
+        .iter()
+        .zip(second)
+        .fold(String::new(), |all, (x, y)| format!("{all} (or (= x{x} x{y}) (apart x{x} x{y}))"));
+    let _ = writeln!(
+        text,
+        "(assert (forall ({}) (! (and{cases}) :pattern ({} {}))))",
+        binders(&variables),
+        call(first),
+        call(second)
     );
 }
 

@@ -71,7 +71,13 @@ pub(crate) fn script(
             None => printer.assert_other(formula),
         }
     }
-    Ok([PRELUDE, &neighbors(attempt), extensionality(attempt.extensionality), &printer.finish()].concat())
+    Ok([
+        PRELUDE,
+        &neighbors(attempt),
+        extensionality(attempt.extensionality),
+        &printer.finish(attempt.operands),
+    ]
+    .concat())
 }
 
 /// Appends the defining axioms of the symbols in some formulas, and in those axioms.

@@ -211,6 +211,8 @@ impl Advisor for Portfolio<'_> {
                     simplify: tactic == Tactic::Simplified,
                     focus: false,
                     names: false,
+                    fold: false,
+                    operands: tactic == Tactic::Guided,
                     predecessors: false,
                     sets: tactic == Tactic::Sets,
                     triggers: match tactic {

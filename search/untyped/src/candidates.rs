@@ -12,7 +12,7 @@ use crate::Lemma;
 use crate::names::Names;
 use crate::proposals::{Class, Proposal};
 use crate::samples::{Samples, truths};
-use crate::symbols::{is_typing, variables};
+use crate::symbols::{has_definition, is_typing, variables};
 use crate::text::Writer;
 
 /// The most nodes of a conjunct that is written out to be tested.
@@ -28,6 +28,8 @@ pub(crate) struct Candidate {
     pub(crate) formula: Term,
     pub(crate) variables: BTreeSet<usize>,
     pub(crate) is_typing: bool,
+    /// Whether it calls a definition that may stay folded.
+    pub(crate) has_definition: bool,
     /// Its proposal, if it is a clause.
     pub(crate) clause: Option<Proposal>,
     /// The conjuncts that its goals have used in an earlier proof.
@@ -88,6 +90,7 @@ impl Candidates {
                     formula: formula.clone(),
                     variables: variables(formula),
                     is_typing: is_typing(formula) || matches!(class, Class::Type(_) | Class::Component(_)),
+                    has_definition: has_definition(formula),
                     clause: None,
                     support: None,
                     used: BTreeSet::new(),

@@ -6,7 +6,7 @@ use kernel::certificate::{Rule, Step};
 use kernel::check::Checker;
 
 use crate::selection::law_attempts;
-use crate::symbols::EQUATION;
+use crate::symbols::{EQUATION, REPLAY};
 
 /// Applies the steps that can be proved without the withheld assumptions, and returns them with their hints.
 pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BTreeSet<String>) -> Vec<Step> {
@@ -14,7 +14,7 @@ pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BT
 }
 
 fn prove(checker: &mut Checker<'_>, mut step: Step, withheld: &BTreeSet<String>) -> Option<Step> {
-    if step.rule != Rule::Sum {
+    if matches!(step.rule, Rule::Law | Rule::Signature) {
         let goals =
             if step.rule == Rule::Law { checker.law_goals(&step) } else { checker.signature_goals(&step) };
         let mut induction = goals.ok()?;
@@ -44,8 +44,12 @@ pub(crate) fn used(laws: &[Step], induction: &Step) -> Vec<Step> {
     used
 }
 
-/// The names by which hints cite a law, or a signature and its equation.
+/// The names by which hints cite a law, those of a replay, or a signature and its equation.
 fn names(step: &Step) -> Vec<String> {
-    let starts: &[&str] = if step.rule == Rule::Law { &["law "] } else { &["signature of ", EQUATION] };
+    let starts: &[&str] = match step.rule {
+        Rule::Law => &["law "],
+        Rule::Replay => &[REPLAY],
+        _ => &["signature of ", EQUATION],
+    };
     starts.iter().map(|start| format!("{start}{}", step.subject)).collect()
 }

@@ -1,4 +1,4 @@
-//! Proposes laws for recursive definitions: those of sums and selections, and a signature from the inferred types.
+//! Proposes laws for recursive definitions: those of sums, selections and replays, and signatures from the inferred types.
 
 use std::collections::BTreeMap;
 
@@ -10,24 +10,30 @@ use kernel::term::{Op, SetOp, Symbol, Term};
 use crate::names::Names;
 use crate::text::Writer;
 use crate::types::Types;
-use crate::types::formulas::has_type;
-use crate::types::shape::Type;
+use crate::types::formulas::{has_outline, has_type};
+use crate::types::shape::{Type, Variant};
 
 /// The steps to try, in the order of the definitions.
 pub(crate) fn propose(checker: &mut Checker<'_>, types: &Types, names: &Names) -> Vec<Step> {
     let mut steps = Vec::new();
     for (index, definition) in definitions(checker, types) {
-        let sum = Step::new(definition.subject.split('#').next().unwrap_or_default(), Rule::Sum, Vec::new());
-        let is_fold = checker.step(&sum, &sum.hints).is_ok();
-        if is_fold && !steps.contains(&sum) {
-            steps.push(sum);
-        }
+        let [is_fold, _] = [Rule::Sum, Rule::Replay].map(|rule| {
+            let step = Step::new(definition.subject.split('#').next().unwrap_or_default(), rule, Vec::new());
+            let applies = checker.step(&step, &step.hints).is_ok();
+            if applies && !steps.contains(&step) {
+                steps.push(step);
+            }
+            applies
+        });
 
         // The laws of a sum give it a type.
         if let Some((arguments, result)) = types.signatures.get(&index)
             && result.variants().keys().any(|it| !(is_fold && it.is_number()))
         {
-            steps.extend(signature(&definition, arguments, result, names));
+            steps.extend(signature(&definition, arguments, result, Promise::Type, names));
+            if !is_fold {
+                steps.extend(signature(&definition, arguments, result, Promise::Items, names));
+            }
         }
     }
     steps
@@ -51,14 +57,33 @@ fn definitions(checker: &mut Checker<'_>, types: &Types) -> BTreeMap<usize, Defi
     found
 }
 
-fn signature(definition: &Definition, arguments: &[Type], result: &Type, names: &Names) -> Option<Step> {
+/// What a signature says of the value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Promise {
+    /// It has the one type of all calls.
+    Type,
+    /// It is a set or a sequence with only items of the arguments. Calls with different kinds of items each keep theirs.
+    Items,
+}
+
+fn signature(
+    definition: &Definition,
+    arguments: &[Type],
+    result: &Type,
+    promise: Promise,
+    names: &Names,
+) -> Option<Step> {
     let Definition { subject, call, params, body, is_function } = definition;
     let mut writer = Writer::new(names);
     let mut declared: Vec<String> = params.iter().map(|it| writer.declare(it)).collect();
 
-    let typed = call.args.iter().zip(arguments);
-    let mut premises: Vec<String> =
-        typed.filter_map(|(it, of)| has_type(&writer.operand(it)?, of, names, params.len())).collect();
+    let typed: Vec<(String, &Type)> =
+        call.args.iter().zip(arguments).filter_map(|(it, of)| Some((writer.operand(it)?, of))).collect();
+    let premise = |(argument, of): &(String, &Type)| match promise {
+        Promise::Items if items_of(of).is_some() => has_outline(argument, of, names, params.len()),
+        Promise::Type | Promise::Items => has_type(argument, of, names, params.len()),
+    };
+    let mut premises: Vec<String> = typed.iter().filter_map(premise).collect();
 
     let (mut measures, mut result) = (Vec::new(), result.clone());
     if *is_function {
@@ -85,15 +110,58 @@ fn signature(definition: &Definition, arguments: &[Type], result: &Type, names: 
         premises.extend(sets.map(|it| format!("IsFiniteSet{it}")));
     }
 
-    let value = names.bound(1);
+    let postcondition = match promise {
+        Promise::Type => lambda(&[names.bound(1)], &has_type(&names.bound(1), &result, names, 1)?),
+        Promise::Items => {
+            let value = names.bound(declared.len() + 1);
+            let formula = has_only_items_of(&value, &result, &typed, names, declared.len() + 1)?;
+            lambda(&[declared.clone(), vec![value]].concat(), &formula)
+        }
+    };
     let precondition =
         if premises.is_empty() { "TRUE".to_owned() } else { format!("({})", premises.join(r") /\ (")) };
     let formulas = vec![
         lambda(&declared[..params.len()], &precondition),
-        lambda(std::slice::from_ref(&value), &has_type(&value, &result, names, 1)?),
+        postcondition,
         lambda(&declared, &measures.join(" + ")),
     ];
     (!measures.is_empty()).then(|| Step::new(subject, Rule::Signature, formulas))
+}
+
+/// The type of the items of a set or a sequence.
+fn items_of(collection: &Type) -> Option<&Type> {
+    let variant = collection.only_variant().filter(|it| matches!(it, Variant::Set | Variant::Sequence))?;
+    collection.variants()[variant].first()
+}
+
+/// The formula that each item of a value is an item of an argument, if the types suggest that. Bound variables are numbered
+/// from `n_bound + 1`.
+fn has_only_items_of(
+    value: &str,
+    of: &Type,
+    arguments: &[(String, &Type)],
+    names: &Names,
+    n_bound: usize,
+) -> Option<String> {
+    let items = items_of(of)?;
+    let (own, other) = (names.bound(n_bound + 1), names.bound(n_bound + 2));
+    let is_set = |it: &Type| it.only_variant() == Some(&Variant::Set);
+    let (range, item) = if is_set(of) {
+        (value.to_owned(), own.clone())
+    } else {
+        (format!("1..Len({value})"), format!("{value}[{own}]"))
+    };
+
+    let sources = arguments.iter().filter(|(_, it)| items_of(it) == Some(items)).map(|(argument, it)| {
+        if is_set(it) {
+            format!(r"{item} \in {argument}")
+        } else {
+            format!(r"(\E {other} \in 1..Len({argument}) : {item} = {argument}[{other}])")
+        }
+    });
+    let sources = Some(sources.collect::<Vec<_>>().join(r" \/ ")).filter(|it| !it.is_empty())?;
+    let outline = has_outline(value, of, names, n_bound).unwrap_or_else(|| "TRUE".to_owned());
+    Some(format!(r"({outline}) /\ \A {own} \in {range} : {sources}"))
 }
 
 /// A number that decreases from a parameter to its argument in a recursive call.

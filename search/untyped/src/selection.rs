@@ -9,7 +9,9 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
-use crate::symbols::{EQUATION, LISTING, PRODUCT, is_idle_product_law, is_law_of_order, symbols, variables};
+use crate::symbols::{
+    EQUATION, LISTING, PRODUCT, REPLAY, is_idle_product_law, is_law_of_order, symbols, variables,
+};
 use crate::table::Reach;
 use crate::thresholds::is_intersection_law;
 
@@ -50,6 +52,17 @@ enum Selection {
     Lemmas,
 }
 
+/// What an attempt knows of the definitions that read variables.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Definitions {
+    /// Their bodies.
+    Expanded,
+    /// Also how the step changes them.
+    Named,
+    /// Only that, as far as the hypotheses are concerned.
+    Folded,
+}
+
 /// One attempt at a goal.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
@@ -71,6 +84,7 @@ pub(crate) struct Stage {
     is_guided: bool,
     /// Whether it has only the assumptions and axioms that neighboring goals have used. Each idle one gives further terms.
     is_lean: bool,
+    definitions: Definitions,
     depth: [u32; 2],
     rlimit: u32,
 }
@@ -87,6 +101,7 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
         compares_levels: false,
         is_guided: false,
         is_lean: false,
+        definitions: Definitions::Expanded,
         depth: [12, 24],
         rlimit,
     }
@@ -106,6 +121,11 @@ const DEEP: Stage = Stage {
     ..usual(Effort::Thorough, Selection::Types, 1_000_000)
 };
 const UNSIMPLIFIED: Stage = Stage { simplifies: false, ..usual(Effort::Thorough, Selection::All, 1_000_000) };
+
+/// The first stages of a cell prove the difference that its step makes.
+const FOLDED_TYPES: Stage = Stage { definitions: Definitions::Folded, ..TYPES };
+const FOLDED: Stage = Stage { definitions: Definitions::Folded, ..STATED };
+const NAMED: Stage = Stage { definitions: Definitions::Named, ..STATED };
 
 const LEMMAS: Stage = Stage { simplifies: false, ..usual(Effort::Stated, Selection::Lemmas, 300_000) };
 
@@ -142,8 +162,8 @@ const QUORUMS: Stage = Stage { effort: Effort::Proposed, ..GUIDED_FEW };
 const OF_STATED: &[Stage] =
     &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, GUIDED_STATED, DEEP, UNSIMPLIFIED];
 const OF_COMPLETE: &[Stage] = &[
-    TYPES,
-    STATED,
+    FOLDED_TYPES,
+    NAMED,
     GUIDED_FEW,
     GUIDED_MEMBERS,
     GUIDED_TYPES,
@@ -158,7 +178,7 @@ const OF_COMPLETE: &[Stage] = &[
 ];
 const OF_IMPLIED: &[Stage] = &[STATED, ALL, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
 const OF_IMPLIED_IF_COMPLETE: &[Stage] =
-    &[STATED, ALL, GUIDED_MEMBERS, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
+    &[NAMED, ALL, GUIDED_MEMBERS, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
 const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, GUIDED_STATED, DEEP];
 const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
@@ -192,6 +212,11 @@ impl Stage {
         let mut all = stages.to_vec();
         if has_lemma {
             all.insert(1, LEMMAS);
+        }
+        if let Some(position) = all.iter().position(|it| it.definitions == Definitions::Named)
+            && candidates.all.iter().any(|it| it.class == Class::Property && it.has_definition)
+        {
+            all.insert(position, FOLDED);
         }
         if let Some(position) = all.iter().position(|it| it.selection == Selection::Stated)
             && has_thresholds(&case.hypotheses)
@@ -548,6 +573,7 @@ fn with_facts(
             mentioned.extend(symbols(&law.formula).iter().filter(|it| it.starts_with("recursive ")).cloned());
         }
     }
+    let is_folded = stage.definitions == Definitions::Folded && stage.selection == Selection::Stated;
     let is_relevant = |fact: &&Hypothesis| {
         let own = symbols(&fact.formula);
         let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
@@ -555,9 +581,19 @@ fn with_facts(
             && !withheld.contains(&fact.name)
             && (hides_thresholds || !fact.name.starts_with("law "))
             && (stage.is_guided || !fact.name.starts_with(EQUATION))
+            && !(is_folded && is_about_recursion(fact))
             && recursive.all(|it| mentioned.contains(it))
     };
     let mut facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
+
+    // The laws of a replay say exactly what an item adds, and those of a sum only crowd them out.
+    if stage.selection == Selection::Stated && !stage.is_guided {
+        let replays: Vec<&str> = facts.iter().filter_map(|it| it.name.strip_prefix(REPLAY)).collect();
+        facts.retain(|it| {
+            it.name.starts_with(REPLAY)
+                || !it.name.split_once(' ').is_some_and(|(_, it)| replays.contains(&it))
+        });
+    }
 
     // The first stage needs only the signature of a recursion that has one, and the assumptions about its own constants.
     let is_first = stage.selection == Selection::Types && stage.effort < Effort::Thorough;
@@ -597,6 +633,10 @@ fn with_facts(
     Attempt {
         using: facts.map(|it| &it.name).cloned().collect(),
         finiteness: hides_thresholds || mentions(&["IsFinite", "Cardinality", "Choose"]),
+        operands: (stage.is_guided || stage.definitions != Definitions::Expanded)
+            && mentioned.iter().any(|it| it.starts_with("recursive ")),
+        fold: stage.definitions != Definitions::Expanded,
+        unfold: stage.definitions == Definitions::Named,
         thresholds: hides_thresholds,
         linear: stage.hides_arithmetic,
         ends: stage.has_ends,
@@ -614,8 +654,15 @@ fn with_facts(
 
 /// The name of the recursion that a fact is the equation or a law of.
 fn subject_of_law(fact: &Hypothesis) -> Option<&str> {
-    let subject = ["sum ", "selection ", EQUATION].iter().find_map(|start| fact.name.strip_prefix(start))?;
+    let subject =
+        ["sum ", "selection ", REPLAY, EQUATION].iter().find_map(|start| fact.name.strip_prefix(start))?;
     subject.split('#').next()
+}
+
+/// Whether a fact says more of a recursion than its type.
+fn is_about_recursion(fact: &Hypothesis) -> bool {
+    !fact.name.starts_with("signature of ")
+        && symbols(&fact.formula).iter().any(|it| it.starts_with("recursive "))
 }
 
 fn shares_name(formula: &Term, mentioned: &BTreeSet<String>) -> bool {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use indexmap::IndexMap;
-use kernel::term::{Op, SetOp, Symbol, Term};
+use kernel::term::{Level, Op, SetOp, Symbol, Term};
 use lang::typed::Time;
 
 /// The symbol of a set of sequences whose length is the size of a set. Only they need the axioms about listings.
@@ -23,6 +23,9 @@ pub const PRODUCT: &str = "product ";
 
 /// The start of the name of a recursion's defining equation. That is a matching loop, which only a guided query survives.
 pub const EQUATION: &str = "equation of ";
+
+/// The start of the name of the laws of a recursion that updates an accumulator with each item of a sequence.
+pub const REPLAY: &str = "replay ";
 
 thread_local! {
     /// The kernel checks each module on a new thread, so this cache does not outlive the terms.
@@ -65,6 +68,15 @@ pub fn is_typing(formula: &Term) -> bool {
         Op::Forall => is_typing(&formula.args[1].args[0]),
         _ => false,
     }
+}
+
+/// Whether a formula calls a recursion, or a predicate with a quantifier that reads variables.
+pub(crate) fn has_definition(formula: &Term) -> bool {
+    formula.subterms().iter().any(|it| match it.op {
+        Op::Call(_) => it.level > Level::Constant,
+        Op::Symbol(Symbol::Recursive(_), _) => true,
+        _ => false,
+    })
 }
 
 /// The indices of the state variables that a formula mentions, primed or not.

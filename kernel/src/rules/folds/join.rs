@@ -72,18 +72,17 @@ impl Join {
     }
 }
 
-/// What `step` adds to the `accumulator`; `None` unless each of its cases is `call` with such a sum in the place of that.
-pub(super) fn accumulated(step: &Term, call: &Term, accumulator: &Term) -> Option<Term> {
+/// The value that `step` passes for the `accumulator`; `None` unless each of its cases is `call` with some value in that place.
+pub(super) fn updated(step: &Term, call: &Term, accumulator: &Term) -> Option<Term> {
     if let (Op::If, [condition, then, otherwise]) = (&step.op, &step.args[..]) {
-        let then = accumulated(then, call, accumulator)?;
-        let otherwise = accumulated(otherwise, call, accumulator)?;
+        let then = updated(then, call, accumulator)?;
+        let otherwise = updated(otherwise, call, accumulator)?;
         return Some(make(Op::If, vec![condition.clone(), then, otherwise]));
     }
     let position = call.args.iter().position(|it| it == accumulator)?;
     let mut expected = call.args.clone();
     expected[position] = step.args.get(position)?.clone();
-    let is_call = step.op == call.op && step.args[..] == expected[..];
-    Join::Add.piece(&expected[position], accumulator).filter(|_| is_call)
+    (step.op == call.op && step.args[..] == expected[..]).then(|| expected.swap_remove(position))
 }
 
 /// The expansion of `Append(front, item)`.

@@ -1,24 +1,71 @@
 //! Encodes formulas. Each function returns a formula that is equivalent to its term if `is_positive`, and to
-//! the negation of its term otherwise.
+//! the negation of its term otherwise. The only exception is a [folded](Walk::folded) formula, which may be weaker.
 
 use super::{SHARED_SIZE, Walk, variable};
 use crate::Result;
 use crate::binding::open;
 use crate::logic::{binder, implies, member, not, unary};
 use crate::smt::definitions::{called_body, instances, is_threshold, membership};
+use crate::smt::folding::{Relation, by_parts};
 use crate::smt::offsets::shifted;
 use crate::smt::quantifiers::{forall, quantified};
 use crate::smt::tree::{Smt, TRIGGER};
-use crate::term::{Op, SetOp, Term};
+use crate::term::{Level, Op, SetOp, Term};
 
 impl Walk<'_> {
     /// Encodes a formula. If the encoding asks for it, an equivalent atom stands beside its expansion.
     pub(super) fn formula(&mut self, term: &Term, is_positive: bool) -> Result<Smt> {
+        if term.op == Op::Exists
+            && matches!(term.level, Level::State | Level::Action)
+            && self.encoder.encoding.folds
+            && !self.is_axiom
+        {
+            return self.folded(term, is_positive);
+        }
         let expansion = self.expanded(term, is_positive)?;
         Ok(match self.equivalent_atom(term) {
             Some(atom) => Smt::and([atom.signed(is_positive), expansion]),
             None => expansion,
         })
+    }
+
+    /// An existential formula, or its negation, with the atom that names it. A goal whose formula a hypothesis states then
+    /// needs no witness, and a hypothesis without witnesses makes no new terms.
+    ///
+    /// - Premises: the formula, or its negation.
+    /// - Side conditions:
+    ///   1. The atom of a stronger formula is only denied, and only where the formula is.
+    ///   2. The formula has no temporal operator, which the caller must ensure.
+    /// - Conclusion: the result.
+    /// - Soundness: the symbol of a [shape](Self::shape) means the formula with that shape, so each conjunct follows from the
+    ///   premise. A query is in negation normal form, so a weaker part only makes it weaker.
+    fn folded(&mut self, term: &Term, is_positive: bool) -> Result<Smt> {
+        if let Some(parts) = by_parts(&term.args[0], &term.args[1]) {
+            return self.formula(&parts, is_positive);
+        }
+        let own = self.encoder.normal_forms.of(term, Relation::Equivalent);
+        let mut conjuncts = vec![self.abstracted(&own)?.signed(is_positive)];
+        // Side condition 1 is checked here.
+        if !is_positive {
+            let before = self.encoder.normal_forms.of(term, Relation::Stronger);
+            if before != own {
+                conjuncts.push(self.abstracted(&before)?.signed(false));
+            }
+        }
+        let is_hidden = self.encoder.encoding.hides_witnesses && self.is_in_definition && !self.is_goal;
+        if !(is_positive && is_hidden) {
+            conjuncts.push(self.expanded(term, is_positive)?);
+        }
+        Ok(Smt::and(conjuncts))
+    }
+
+    /// The body of a call, or its negation.
+    fn unfolded(&mut self, call: &Term, is_positive: bool) -> Result<Smt> {
+        let outer = self.is_in_definition;
+        self.is_in_definition = self.depth > 0;
+        let body = self.formula(&called_body(call), is_positive);
+        self.is_in_definition = outer;
+        body
     }
 
     /// An atom that is equivalent to a quantified formula, or to a membership in a constructed set.
@@ -69,7 +116,7 @@ impl Walk<'_> {
             Op::Less | Op::LessEqual => Ok(self.comparison(term)?.signed(is_positive)),
             Op::IsFunction => Ok(Smt::builtin("isfun", self.values(args)?).signed(is_positive)),
             Op::IsFinite => Ok(self.symbol(term)?.signed(is_positive)),
-            Op::Call(_) if self.encoder.encoding.unfolds => self.formula(&called_body(term), is_positive),
+            Op::Call(_) if self.encoder.encoding.unfolds => self.unfolded(term, is_positive),
             Op::Call(_) => Ok(self.call(term)?.signed(is_positive)),
             _ => Err("a temporal formula is nested in a way that no rule covers".to_owned()),
         }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use problem::assumptions::Strength;
-use problem::ledger::{Assumptions, Finding, Ledger, Offer};
+use problem::ledger::{Finding, Ledger, Offer};
 use problem::method::{End, Method, Turn};
 use solver::discharge::Round;
 
@@ -20,8 +20,8 @@ use super::turns::Division::{Even, Greedy};
 pub enum Task<'t> {
     /// Offers the weak implicit assumptions to every method.
     Offer,
-    /// Also offers these, which kept tables have made, as far as the configuration satisfies them.
-    OfferKept(&'t [String]),
+    /// Also offers to tables the ground facts, and these, which kept tables have made, as far as the configuration satisfies them.
+    OfferToTables(&'t [String]),
     /// Closes the theorems that the written proofs settle.
     Written {
         /// Whether it also closes the unselected theorems that no automatic proof needs.
@@ -89,7 +89,7 @@ struct SortedMethod<'m, 'a, 's> {
 impl Method for SortedMethod<'_, '_, '_> {
     fn name(&self) -> String {
         let name = match self.task {
-            Task::Offer | Task::OfferKept(_) => "assumptions",
+            Task::Offer | Task::OfferToTables(_) => "assumptions",
             Task::Written { .. } | Task::WrittenLemmas => "written proofs",
             Task::FirstPass(_) => "first pass",
             Task::Replay(_) => "stored proof",
@@ -149,7 +149,7 @@ impl Search<'_, '_> {
                 self.prover.offer(Strength::Relations)?;
                 self.publish_offer(turn)
             }
-            Task::OfferKept(statements) => self.offer_kept(statements, turn),
+            Task::OfferToTables(statements) => self.offer_to_tables(statements, turn),
             Task::Written { closes_unselected } => {
                 self.prover.heed_written_proofs(closes_unselected);
                 Ok(())
@@ -206,12 +206,12 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    fn offer_kept(&mut self, statements: &[String], turn: &mut Turn<'_>) -> Result<()> {
-        self.prover.offer(Strength::Relations)?;
+    fn offer_to_tables(&mut self, statements: &[String], turn: &mut Turn<'_>) -> Result<()> {
+        let ground = self.prover.offer_ground_facts()?;
         self.publish_offer(turn)?;
 
         let Offer { sorts, granted, .. } = turn.ledger().offer();
-        let mut kept = Assumptions::new();
+        let mut kept = self.prover.named_assumptions(&ground);
         for statement in
             statements.iter().filter(|it| !sorts.contains(it) && granted.values().all(|own| own != *it))
         {
@@ -220,7 +220,7 @@ impl Search<'_, '_> {
             kept.extend(found.iter().flat_map(|facts| self.prover.named_assumptions(facts)));
         }
         kept.retain(|fact, _| !self.prover.assumptions.conditions().contains(fact));
-        turn.add(Finding::Kept(kept));
+        turn.add(Finding::ForTables(kept));
         Ok(())
     }
 

@@ -204,7 +204,7 @@ fn with_lines_of(table: &ModuleProof, old: &ModuleProof) -> ModuleProof {
 fn offered(ledger: &Ledger) -> Assumptions {
     let mut offered = ledger.excluding_assumptions();
     offered.extend(ledger.offer().granted.clone());
-    offered.extend(ledger.kept_assumptions().clone());
+    offered.extend(ledger.table_assumptions().clone());
     offered
 }
 

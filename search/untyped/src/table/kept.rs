@@ -28,7 +28,9 @@ impl Filling<'_> {
     /// The laws of the earlier tables, without their proofs.
     pub(crate) fn kept_laws(&self) -> Vec<Step> {
         let mut laws = Vec::new();
-        for step in self.kept_steps().filter(|it| matches!(it.rule, Rule::Law | Rule::Signature | Rule::Sum))
+        for step in self
+            .kept_steps()
+            .filter(|it| matches!(it.rule, Rule::Law | Rule::Signature | Rule::Sum | Rule::Replay))
         {
             let law = Step::new(&step.subject, step.rule, step.formulas.clone());
             if !laws.contains(&law) {

@@ -17,7 +17,7 @@ use eval::instance::Instance;
 use instances::sampled_counterexamples::SampledCounterexample;
 use lang::typed::{ConstantId, ExprKind, ImplicitAssumptionKind, Module};
 use problem::assumption_texts::implicit_texts;
-use problem::assumptions::{Exclusion, Strength, add_model_assumptions};
+use problem::assumptions::{Exclusion, Strength, add_ground_facts, add_model_assumptions};
 use problem::ledger::{self, Shape};
 use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
 
@@ -49,6 +49,8 @@ pub(in crate::search) struct Offer {
     finiteness: Assumptions,
     /// The conditions, once a goal has asked for them.
     conditions: Assumptions,
+    /// The ground facts, once a table has asked for them.
+    ground: Option<Assumptions>,
     /// All up to each strength.
     by_strength: BTreeMap<Strength, Assumptions>,
     /// Whether the initial ones may disable an action.
@@ -70,6 +72,7 @@ impl Offer {
             granted: initial.clone(),
             finiteness: Assumptions::new(),
             conditions: Assumptions::new(),
+            ground: None,
             by_strength: BTreeMap::new(),
             modules: RefCell::default(),
             checks: checks.collect(),
@@ -159,6 +162,12 @@ impl Offer {
         assumptions.difference(&self.initial).map(|fact| self.module.facts[*fact].name.clone()).collect()
     }
 
+    /// The ground facts with these statements, which are not new to the module if a table has asked for them.
+    fn ground_among(&self, statements: &[String]) -> Assumptions {
+        let found = statements.iter().filter_map(|it| self.find(it));
+        found.filter(|fact| self.ground.as_ref().is_some_and(|it| it.contains(fact))).collect()
+    }
+
     fn find(&self, statement: &str) -> Option<usize> {
         let is_implicit = self.module.implicit_assumptions.iter().any(|it| it.statement == statement);
         self.module.facts.iter().rposition(|fact| is_implicit && fact.name == statement)
@@ -178,12 +187,12 @@ impl Prover<'_> {
         {
             if !self.assumptions.by_strength.contains_key(&next) {
                 let mut module = self.assumptions.module.clone();
-                if let Some(model) = &self.problem.model {
-                    add_model_assumptions(&mut module, &model.stopped_by(&self.stop), next);
-                }
+                let model = self.problem.model.as_ref().map(|it| it.stopped_by(&self.stop));
+                let texts = model.map(|it| add_model_assumptions(&mut module, &it, next)).unwrap_or_default();
                 let module = with_finiteness(&module).unwrap_or(module);
 
-                let stronger = &offered | &self.adopt(module);
+                let mut stronger = &offered | &self.adopt(module);
+                stronger.extend(self.assumptions.ground_among(&texts));
                 self.assumptions.by_strength.insert(next, stronger.clone());
                 if next == Strength::Relations && stronger != offered && self.is_contradictory(&stronger)? {
                     self.assumptions.by_strength.extend(STRENGTHS.map(|it| (it, offered.clone())));
@@ -196,6 +205,22 @@ impl Prover<'_> {
             self.assumptions.granted.extend(relations);
         }
         Ok(offered)
+    }
+
+    /// The ground facts that a table may assume beyond the weak assumptions.
+    pub(in crate::search) fn offer_ground_facts(&mut self) -> Result<Assumptions> {
+        let weak = self.offer(Strength::Relations)?;
+        if self.assumptions.ground.is_none()
+            && let Some(model) =
+                self.problem.model.as_ref().filter(|_| self.plan.strongest >= Strength::Bounds)
+        {
+            let mut module = self.assumptions.module.clone();
+            let texts = add_ground_facts(&mut module, &model.stopped_by(&self.stop));
+            self.adopt(module);
+            let found: Assumptions = texts.iter().filter_map(|it| self.assumptions.find(it)).collect();
+            self.assumptions.ground = Some(&found - &weak);
+        }
+        Ok(self.assumptions.ground.clone().unwrap_or_default())
     }
 
     /// Some implicit assumptions with their statements.
@@ -394,7 +419,7 @@ impl Prover<'_> {
         (!goal.is_false && !statements.is_empty()).then_some(Exclusion::NotProved(statements))
     }
 
-    /// The weakest condition that is false of some constants.
+    /// The first ground fact that is false of some constants, or else the weakest such condition.
     fn excluding_condition(&mut self, constants: Constants<'_>) -> Option<usize> {
         let model = self.problem.model.as_ref().filter(|_| self.plan.strongest == Strength::Conditions)?;
         if self.assumptions.conditions.is_empty() {
@@ -402,6 +427,7 @@ impl Prover<'_> {
             add_model_assumptions(&mut module, &model.stopped_by(&self.stop), Strength::Conditions);
             self.assumptions.conditions = self.adopt(module);
         }
-        self.assumptions.weakest_excluding(&self.assumptions.conditions, constants)
+        let offer = &self.assumptions;
+        offer.ground.iter().chain([&offer.conditions]).find_map(|it| offer.weakest_excluding(it, constants))
     }
 }
