@@ -267,3 +267,33 @@ Typed == jobs \in SUBSET Job"#;
     assert!(code == 0 && !cells.is_empty() && cells.iter().all(|it| it.contains("\"simplify\"")), "{proof}");
     assert_ne!(judge(&body.replace("j.site, state |-> \"new\"", "j.site, state |-> \"gone\"")).0, 0);
 }
+
+/// A module whose steps hold only with some facts about its constants, which it does not state.
+const UNSTATED: &str = r"---- MODULE Batch ----
+EXTENDS Integers, Sequences
+CONSTANTS Job, Most, Room, Spare
+VARIABLES queue, n
+Listed(jobs) == LET F[S \in SUBSET jobs] == IF S = {} THEN <<>> ELSE LET j == CHOOSE j \in S : TRUE IN Append(F[S \ {j}], j)
+                IN F[jobs]
+Init == queue = <<>> /\ n = 0
+Fill == \E jobs \in SUBSET Job : queue' = Listed(jobs) /\ UNCHANGED n
+Count == n < Most /\ Spare > 0 /\ n' = n + 1 /\ UNCHANGED queue
+Spec == Init /\ [][Fill \/ Count]_<<queue, n>>
+Known == \A i \in 1..Len(queue) : queue[i] \in Job
+Fits == n \in 0..Room
+====
+";
+
+#[test]
+fn a_table_assumes_the_ground_facts_of_the_configuration_that_it_needs() {
+    let config =
+        "SPECIFICATION Spec\nCONSTANTS Job = {a, b} Most = 3 Room = 900 Spare = 5\nINVARIANTS Known Fits\n";
+    let folder = project("ground", &[("Batch.tla", UNSTATED), ("Batch.cfg", config)]);
+    let (code, text) = run_in(&folder, &["try", "Batch", "--write"]);
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains("`IsFiniteSet(Job)`") && text.contains("`Most =< Room`"), "{text}");
+    assert!(!text.contains("=< Spare") && !text.contains("Spare =<"), "{text}");
+
+    let (code, text) = run_in(&folder, &["Batch.tla", "--cache", "off"]);
+    assert_eq!(code, 0, "{text}");
+}

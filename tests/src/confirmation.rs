@@ -23,7 +23,7 @@ impl Solver for TestSolver {
 const COSTLY_AXIOMS: [&str; 6] =
     ["PigeonholeOutside", "Removal", "Listing", "CompleteListing", "FarRemainder", "TailSize"];
 
-/// An advisor that selects every hypothesis, first without and then with the axioms.
+/// An advisor that selects every hypothesis, first without and then with the axioms, and at last with folded definitions.
 #[derive(Debug)]
 pub struct Everything;
 
@@ -48,6 +48,8 @@ impl Advisor for Everything {
                 ..Attempt::default()
             }
         };
-        [(false, Triggers::Bounds), (true, Triggers::Selective)].map(attempt).into()
+        let [plain, with_axioms] = [(false, Triggers::Bounds), (true, Triggers::Selective)].map(attempt);
+        let folded = Attempt { fold: true, operands: true, simplify: true, rlimit: 30_000, ..plain.clone() };
+        vec![plain, with_axioms, folded]
     }
 }

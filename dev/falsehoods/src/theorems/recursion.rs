@@ -1,4 +1,4 @@
-//! Recursive definitions: counts, sums and selections, some of which do not terminate.
+//! Recursive definitions: counts, sums, selections and replays, some of which do not terminate.
 
 use std::rc::Rc;
 
@@ -11,13 +11,17 @@ use super::value::Value;
 
 /// The name of the definition.
 pub(super) const RECURSIVE: &str = "F_k0";
+/// The name of its accumulator.
+const ACCUMULATOR: &str = "total";
 
-/// A recursive definition with one parameter.
+/// A recursive definition with one parameter, and perhaps an accumulator.
 pub(super) struct Recursion {
     pub(super) parameter: Kind,
     pub(super) result: Kind,
     /// Whether it is a function on `Nat`, rather than an operator.
     is_function: bool,
+    /// The first value of its accumulator, if it has one. The evaluator then passes both arguments as a pair.
+    start: Option<Term>,
     /// There is none while the body is being built.
     body: Option<Rc<Meaning>>,
 }
@@ -35,7 +39,10 @@ impl Recursion {
         let parameter = draft.style.pick(&[Kind::Number, Kind::Number, Kind::Set, Kind::Sequence]);
         let result = if draft.style.one_in(4) { Kind::Sequence } else { Kind::Number };
         let is_function = draft.style.one_in(3) && parameter == Kind::Number;
-        let mut this = Self { parameter, result, is_function, body: None };
+        let mut this = Self { parameter, result, is_function, start: None, body: None };
+        if parameter == Kind::Sequence && result == Kind::Number && draft.style.one_in(2) {
+            return this.define_replay(draft);
+        }
 
         let Descent { is_base, item, rest } = descent(draft, parameter);
         let recursive_call = this.call(&rest);
@@ -70,8 +77,42 @@ impl Recursion {
         this
     }
 
+    /// Adds a definition that updates an accumulator with each item of a sequence, or with something else.
+    fn define_replay(mut self, draft: &mut Draft) -> Self {
+        let part = |index, name: &str| {
+            apply("<a>[<b>]", &[&Term::local(PARAMETER), &Term::number(index)]).spelled(name.to_owned())
+        };
+        let (items, total) = (part(1, PARAMETER), part(2, ACCUMULATOR));
+        let piece = apply(draft.choices.pick(&["Head(<a>)", "Head(<a>)", "Len(<a>)"]), &[&items]);
+        let difference = apply("(<a> - <b>)", &[&piece, &total]);
+        let larger = apply("(<a> < <b>)", &[&total, &piece]).select(&piece, &total);
+        let update = draft.choices.pick(&[&piece, &difference, &larger]);
+        let step = self.call_with(&apply("Tail(<a>)", &[&items]), update);
+        let body = items.equals(&apply("<<>>", &[])).select(&total, &step);
+
+        draft.units.push(format!(
+            "RECURSIVE {RECURSIVE}(_, _)\n{RECURSIVE}({PARAMETER}, {ACCUMULATOR}) == {}",
+            body.text
+        ));
+        draft.definitions.push(RECURSIVE.to_owned());
+        draft.steps.push(Step::new(RECURSIVE, "replay", &[]));
+        self.start = Some(Term::number(draft.choices.pick(&[0, 1])));
+        self.body = Some(body.meaning);
+        self
+    }
+
+    /// Applies a definition with an accumulator.
+    fn call_with(&self, items: &Term, total: &Term) -> Term {
+        let argument = apply("<< <a>, <b> >>", &[items, total]).meaning;
+        let text = format!("{RECURSIVE}({}, {})", items.text, total.text);
+        Term::compose(text, Meaning::Call { body: self.body.clone(), argument }, &[items, total])
+    }
+
     /// Applies the definition.
     pub(super) fn call(&self, argument: &Term) -> Term {
+        if let Some(start) = &self.start {
+            return self.call_with(argument, start);
+        }
         let text = if self.is_function {
             format!("{RECURSIVE}[{}]", argument.text)
         } else {
@@ -94,7 +135,13 @@ impl Recursion {
             0 | 1 => draft.steps.push(Step::new(RECURSIVE, "sum", &[])),
             2 => {
                 let precondition = format!("LAMBDA v : v \\in {domain}");
-                let postcondition = format!("LAMBDA v : v \\in {range}");
+                let postcondition =
+                    if self.parameter == Kind::Number && self.result == Kind::Number && draft.style.one_in(2)
+                    {
+                        "LAMBDA u, v : v \\in 0..u".to_owned()
+                    } else {
+                        format!("LAMBDA v : v \\in {range}")
+                    };
                 draft.steps.push(Step::new(
                     RECURSIVE,
                     "signature",
