@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
 use kernel::certificate::Attempt;
+use kernel::term::{Op, Term};
 use kernel::{GoalId, Solver as _};
 
 use crate::search::Search;
@@ -15,7 +16,7 @@ const GROWTH: u64 = 4;
 const MIN_RLIMIT: u64 = 30_000;
 
 /// Repeats the goals of some conjuncts without each added assumption that they use, the strongest first. A goal may
-/// use weaker ones about the same constants instead, but no further conjunct.
+/// use weaker ones about the same constants instead, or one comparison for a chain of two, but no further conjunct.
 pub(crate) fn drop_unneeded(search: &mut Search<'_, '_>, conjuncts: &BTreeSet<usize>) {
     let mut written = Vec::new();
     let mut added = Vec::new();
@@ -34,7 +35,9 @@ pub(crate) fn drop_unneeded(search: &mut Search<'_, '_>, conjuncts: &BTreeSet<us
 
         let own = constants(search, assumption);
         let is_offered = |(at, other): &(usize, &String)| {
-            cited.contains(other) || (*at < position && constants(search, other).is_subset(&own))
+            cited.contains(other)
+                || (*at < position && constants(search, other).is_subset(&own))
+                || cited.iter().any(|link| is_shortcut(search, other, [assumption, link]))
         };
         let others = added.iter().enumerate().filter(is_offered).map(|(_, other)| other);
         let offered: Vec<String> = written.iter().chain(others).cloned().collect();
@@ -46,11 +49,26 @@ pub(crate) fn drop_unneeded(search: &mut Search<'_, '_>, conjuncts: &BTreeSet<us
     }
 }
 
+/// The conjuncts of an assumption.
+fn parts<'s>(search: &'s Search<'_, '_>, assumption: &'s str) -> impl Iterator<Item = &'s Term> {
+    let all = search.induction.cases().iter().take(1).flat_map(|case| &case.hypotheses);
+    all.filter(move |it| it.name == assumption).map(|it| it.formula.unlabeled())
+}
+
+/// Whether an assumption is `a =< c`, and the links are `a =< b` and `b =< c` in some order.
+fn is_shortcut(search: &Search<'_, '_>, assumption: &str, links: [&String; 2]) -> bool {
+    let sides =
+        |name| parts(search, name).find(|it| it.op == Op::LessEqual).map(|it| (&it.args[0], &it.args[1]));
+    let (Some(whole), Some(first), Some(second)) = (sides(assumption), sides(links[0]), sides(links[1]))
+    else {
+        return false;
+    };
+    [(first, second), (second, first)].iter().any(|(low, high)| low.1 == high.0 && whole == (low.0, high.1))
+}
+
 /// The constants that an assumption mentions.
 fn constants(search: &Search<'_, '_>, assumption: &str) -> BTreeSet<String> {
-    let parts = search.induction.cases().iter().take(1).flat_map(|case| &case.hypotheses);
-    let mentioned =
-        parts.filter(|it| it.name == assumption).flat_map(|it| BTreeSet::clone(&symbols(&it.formula)));
+    let mentioned = parts(search, assumption).flat_map(|it| BTreeSet::clone(&symbols(it)));
     mentioned.filter(|symbol| symbol.starts_with("constant ")).collect()
 }
 
