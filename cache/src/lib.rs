@@ -106,6 +106,8 @@ pub struct Cache {
     /// unless one of them proved wrong.
     fetched: Mutex<BTreeMap<Key, Entry>>,
     n_hits: AtomicUsize,
+    /// The results that [`Mode::Enforce`] has not found.
+    n_missing: AtomicUsize,
     n_solved: AtomicUsize,
     n_confirmed: AtomicUsize,
     n_uploaded: AtomicUsize,
@@ -150,6 +152,7 @@ impl Cache {
             record: None,
             fetched: Mutex::default(),
             n_hits: AtomicUsize::new(0),
+            n_missing: AtomicUsize::new(0),
             n_solved: AtomicUsize::new(0),
             n_confirmed: AtomicUsize::new(0),
             n_uploaded: AtomicUsize::new(0),
@@ -340,6 +343,16 @@ impl Cache {
     /// Whether the mode forbids running the solver.
     pub fn is_enforced(&self) -> bool {
         self.mode == Mode::Enforce
+    }
+
+    /// Whether it is enforced, and has lacked a result.
+    pub fn has_missed(&self) -> bool {
+        self.n_missing.load(Ordering::Relaxed) > 0
+    }
+
+    /// Whether it is enforced, and has lacked every result that it was asked for. No search can succeed then.
+    pub fn has_only_missed(&self) -> bool {
+        self.has_missed() && self.n_hits.load(Ordering::Relaxed) == 0
     }
 
     /// Whether results may have been obtained with a previous unsat core as a hint.

@@ -173,7 +173,7 @@ fn resolve_from_cache_only(
         let is_cached = known.is_some();
         let discharged = known.map_or_else(|| Discharged::failed(SolverError::NotKept), |it| it.discharged);
         (solver.on_known)(job, &discharged, is_cached);
-        cache.n_hits.fetch_add(usize::from(is_cached), Ordering::Relaxed);
+        if is_cached { &cache.n_hits } else { &cache.n_missing }.fetch_add(1, Ordering::Relaxed);
         JobResult { discharged: Some(discharged), is_cached }
     };
     jobs.iter().zip(known).map(answer).collect()

@@ -2,7 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::program::{SOUND, assert_output, command_in, empty_folder, fresh_command, module, project, run};
+use crate::program::{
+    SOUND, assert_output, command_in, empty_folder, fresh_command, module, project, run, run_in,
+};
 
 /// Both lemmas are proved, but the kernel confirms only `Plain`.
 pub(crate) const HALF_CONFIRMED: &str = "---- MODULE Example ----
@@ -239,4 +241,36 @@ THEOREM Forward == n = 0 /\ price = 0 /\ [][Tick]_<<n, price>> => [](n >= 0)
         let text = assert_output(&mut command_in(&folder, line), 0, "Toll");
         assert!(!text.to_lowercase().contains("not proved"), "{line}: {text}");
     }
+}
+
+/// Asserts that the kernel confirms the theorems of a module with these declarations.
+fn assert_confirmed(name: &str, declarations: &str) {
+    let text = format!("---- MODULE M ----\nEXTENDS Integers, FiniteSets\n{declarations}\n====\n");
+    let (code, report) = run_in(&project(name, &[("M.tla", &text)]), &["M.tla"]);
+    assert!(code == 0 && report.contains("by the kernel"), "{report}");
+}
+
+#[test]
+fn an_invariant_among_the_premises_holds_in_the_next_state() {
+    let theorem = r"THEOREM n = 0 /\ [][n' = n + 2]_n /\ [](n < 7) => [](n \in 0..6)";
+    assert_confirmed("next_state", &format!("VARIABLE n\n{theorem}"));
+}
+
+#[test]
+fn a_declared_operator_has_one_value_for_equal_functions() {
+    let declarations = r"CONSTANTS Hash(_), n
+ASSUME n \in Nat
+Upto(f, k) == [i \in 1..k |-> f[i]]
+Doubles == [i \in Nat |-> i + i]
+ASSUME Hash(Upto(Upto(Doubles, n + 1), n)) = 0
+THEOREM Hash(Upto(Doubles, n)) = 0";
+    assert_confirmed("equal_operands", declarations);
+}
+
+#[test]
+fn a_set_of_two_members_has_no_third() {
+    let declarations = r"CONSTANT Pair
+ASSUME IsFiniteSet(Pair) /\ Cardinality(Pair) = 2
+THEOREM \A a, b, c \in Pair : a = b \/ b = c \/ a = c";
+    assert_confirmed("two_members", declarations);
 }

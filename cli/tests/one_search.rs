@@ -186,6 +186,19 @@ fn a_stored_proof_needs_no_new_query_however_the_path_is_typed() {
 }
 
 #[test]
+fn an_enforced_cache_without_results_ends_the_search() {
+    let folder = model("enforced", BANK, CLIENTS);
+    let output = command(&["M", "--cache", "enforce", "--cache-dir", "cache", "-vv"])
+        .current_dir(folder)
+        .output()
+        .unwrap();
+    let [report, log] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+    assert_eq!(output.status.code(), Some(3), "{report}");
+    assert!(report.contains("caveat: results are missing from the cache"), "{report}");
+    assert!(log.contains("turn: ") && !log.contains("turn: inference"), "{log}");
+}
+
+#[test]
 fn a_stored_proof_that_does_not_fit_leaves_nothing_behind() {
     let folder = model("outdated", BANK, CLIENTS);
     assert_eq!(cached(&folder, &["M", "--no-kernel"]).0, 0);

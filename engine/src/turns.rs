@@ -6,6 +6,7 @@ use anyhow::Result;
 use budget::Budget;
 use budget::clock::Stopwatch;
 use budget::stop::Reason;
+use cache::Cache;
 use problem::Problem;
 use problem::ledger::Ledger;
 use problem::method::{Allowance, End, Method, RunLimit, Turn};
@@ -70,7 +71,7 @@ impl<'a> Turns<'a> {
     /// Gives a method at most a share of the work, if it is due and there is work and memory left.
     pub(crate) fn offer(&mut self, mut method: impl Method, share: Duration) -> Result<()> {
         let allowed = share.min(self.work_left());
-        if !method.is_due(&self.ledger) {
+        if !method.is_due(&self.ledger) || self.resources.cache.is_some_and(Cache::has_only_missed) {
             return Ok(());
         }
         if self.resources.stop.is_short_of_memory() {
@@ -141,6 +142,8 @@ impl<'a> Turns<'a> {
     pub(crate) fn limit(&self, has_open_goal: bool) -> Option<RunLimit> {
         let is_spent = self.is_out_of_time() || (self.is_cut_off && self.plan.sorted.explanation.is_some());
         let reason = self.resources.stop.reason().or(self.has_lacked_memory.then_some(Reason::Memory));
-        reason.map(RunLimit::Stopped).or((is_spent && has_open_goal).then_some(RunLimit::Search))
+        let of_cache = self.resources.cache.is_some_and(Cache::has_missed).then_some(RunLimit::Cache);
+        let of_search = of_cache.or(is_spent.then_some(RunLimit::Search)).filter(|_| has_open_goal);
+        reason.map(RunLimit::Stopped).or(of_search)
     }
 }

@@ -35,6 +35,8 @@ pub enum End {
 pub enum RunLimit {
     /// The work or the time that `--search` allows.
     Search,
+    /// An enforced cache has lacked a result.
+    Cache,
     /// The run was canceled.
     Stopped(Reason),
 }

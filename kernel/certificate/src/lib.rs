@@ -244,7 +244,7 @@ pub struct Attempt {
     /// image or an existential formula over an appended sequence is the old one and the new item.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub fold: bool,
-    /// Whether any two calls of a recursive definition have their operands compared by extensionality.
+    /// Whether any two calls of a recursive or declared operator have their operands compared by extensionality.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub operands: bool,
     /// Whether a membership in a constructed set stays beside its expansion, for triggers.

@@ -71,7 +71,10 @@ impl<'a> Printer<'a> {
             let sort = if key.is_formula() { "Bool" } else { "U" };
             let _ = writeln!(text, "(declare-fun s{id} ({}) {sort})", vec!["U"; *arity].join(" "));
             state_literal(&mut text, id, key);
-            if compares_operands && matches!(key.op, Op::Symbol(Symbol::Recursive(_), _)) && *arity > 0 {
+            if compares_operands
+                && matches!(key.op, Op::Symbol(Symbol::Recursive(_) | Symbol::Constant(_), _))
+                && *arity > 0
+            {
                 compare_operands(&mut text, id, *arity);
             }
             if matches!(key.op, Op::Call(_)) {

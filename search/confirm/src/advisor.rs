@@ -98,10 +98,17 @@ enum Tactic {
     Models,
     /// Like `Guards`, with the instances that models select.
     Guided,
+    /// Like `Members`, with names for the existential formulas about the state.
+    Folded,
+    /// Like `Members`, and the known members of a set are counted one by one, in place of the laws that compare two sizes.
+    Listing,
 }
 
 impl Tactic {
     fn uses(self, hypothesis: &str, goal: &GoalView<'_>) -> bool {
+        if hypothesis == "axiom Removal" {
+            return self == Self::Listing;
+        }
         if hypothesis == "axiom TailSize" {
             // It compares any two sizes, and so takes the place of the other laws that do.
             return self == Self::Counting;
@@ -116,7 +123,7 @@ impl Tactic {
             let sum = hypothesis.strip_prefix("sum ");
             sum.is_some() && goal.hypotheses.iter().any(|it| it.name.strip_prefix("update ") == sum)
         };
-        self != Self::Counting || !(relates_members || has_cheaper_law())
+        !matches!(self, Self::Counting | Self::Listing) || !(relates_members || has_cheaper_law())
     }
 }
 
@@ -124,7 +131,7 @@ impl Tactic {
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
 /// A deep attempt keeps a low eager depth: Z3 makes lazy instances cheapest first, and only when it is otherwise done.
 /// A simplified query of a large step takes up to twice its budget to read, so it follows the plain ones.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 31] = [
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 34] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
@@ -156,6 +163,9 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 31] = [
     (Selection::Core, Tactic::Guards, [6, 40], 1_500),
     (Selection::Core, Tactic::Guards, [20, 20], 2_000),
     (Selection::Typed, Tactic::Plain, [6, 40], 3_000),
+    (Selection::All, Tactic::Plain, [6, 40], 200),
+    (Selection::All, Tactic::Folded, [12, 24], 300),
+    (Selection::All, Tactic::Listing, [12, 24], 200),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
@@ -207,20 +217,23 @@ impl Advisor for Portfolio<'_> {
                     injections: tactic == Tactic::Plain
                         && mentions(goal, using, &["Cardinality"])
                         && mentions(goal, using, &[IMAGE]),
-                    unfold: matches!(tactic, Tactic::Unfolded | Tactic::Guided),
+                    unfold: matches!(tactic, Tactic::Unfolded | Tactic::Guided | Tactic::Folded),
                     simplify: tactic == Tactic::Simplified,
                     focus: false,
                     names: false,
-                    fold: false,
-                    operands: tactic == Tactic::Guided,
+                    fold: tactic == Tactic::Folded,
+                    operands: matches!(tactic, Tactic::Guided | Tactic::Folded),
                     predecessors: false,
                     sets: tactic == Tactic::Sets,
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded | Tactic::Guided => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,
-                        Tactic::Simplified | Tactic::Members | Tactic::Pairs | Tactic::Extensional => {
-                            Triggers::Members
-                        }
+                        Tactic::Simplified
+                        | Tactic::Members
+                        | Tactic::Pairs
+                        | Tactic::Extensional
+                        | Tactic::Folded
+                        | Tactic::Listing => Triggers::Members,
                         Tactic::Plain
                         | Tactic::Counting
                         | Tactic::Opaque
@@ -244,6 +257,8 @@ impl Advisor for Portfolio<'_> {
                         | Tactic::Unfolded
                         | Tactic::Successors
                         | Tactic::Models
+                        | Tactic::Folded
+                        | Tactic::Listing
                         | Tactic::Guided => Extensionality::Goal,
                     },
                     depth,
@@ -376,9 +391,9 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
     let is_counting = selection > Selection::Core || cited.may_count;
     let counts_indices = ["Cardinality", "Len"].iter().all(|it| symbols(goal.formula).contains(*it));
     let is_relevant = |axiom: &&Hypothesis| match axiom.name.as_str() {
-        "axiom Greatest" | "axiom Least" | "axiom Removal" => false,
+        "axiom Greatest" | "axiom Least" => false,
         "axiom Length" | "axiom FarRemainder" if selection == Selection::Core => false,
-        "axiom AtMostOne" | "axiom Size" => mentions("Cardinality"),
+        "axiom AtMostOne" | "axiom Size" | "axiom Removal" => mentions("Cardinality"),
         "axiom Listing" | "axiom CompleteListing" => mentions(LISTING),
         "axiom TailSize" => counts_indices,
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,

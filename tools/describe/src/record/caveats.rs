@@ -104,6 +104,7 @@ fn incomplete_check(run: &Run) -> Option<String> {
 fn limit(run: &Run) -> Option<String> {
     let text = match run.proof.as_ref()?.limit? {
         RunLimit::Search => "the search reached its limit (`--search`)",
+        RunLimit::Cache => "results are missing from the cache, and `--cache enforce` disables the solver",
         RunLimit::Stopped(reason) => resources::stop_text(reason),
     };
     Some(text.to_owned())
