@@ -79,11 +79,11 @@ fn signature(
 
     let typed: Vec<(String, &Type)> =
         call.args.iter().zip(arguments).filter_map(|(it, of)| Some((writer.operand(it)?, of))).collect();
-    let premise = |(argument, of): &(String, &Type)| match promise {
+    let requirement = |(argument, of): &(String, &Type)| match promise {
         Promise::Items if items_of(of).is_some() => has_outline(argument, of, names, params.len()),
         Promise::Type | Promise::Items => has_type(argument, of, names, params.len()),
     };
-    let mut premises: Vec<String> = typed.iter().filter_map(premise).collect();
+    let mut premises: Vec<String> = typed.iter().filter_map(requirement).collect();
 
     let (mut measures, mut result) = (Vec::new(), result.clone());
     if *is_function {

@@ -188,7 +188,7 @@ impl Prover<'_> {
             if !self.assumptions.by_strength.contains_key(&next) {
                 let mut module = self.assumptions.module.clone();
                 let model = self.problem.model.as_ref().map(|it| it.stopped_by(&self.stop));
-                let texts = model.map(|it| add_model_assumptions(&mut module, &it, next)).unwrap_or_default();
+                let texts = model.map_or_default(|it| add_model_assumptions(&mut module, &it, next));
                 let module = with_finiteness(&module).unwrap_or(module);
 
                 let mut stronger = &offered | &self.adopt(module);
