@@ -163,9 +163,9 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 34] = [
     (Selection::Core, Tactic::Guards, [6, 40], 1_500),
     (Selection::Core, Tactic::Guards, [20, 20], 2_000),
     (Selection::Typed, Tactic::Plain, [6, 40], 3_000),
-    (Selection::All, Tactic::Plain, [6, 40], 200),
-    (Selection::All, Tactic::Folded, [12, 24], 300),
-    (Selection::All, Tactic::Listing, [12, 24], 200),
+    (Selection::All, Tactic::Plain, [6, 40], 300),
+    (Selection::Near, Tactic::Folded, [12, 24], 300),
+    (Selection::Near, Tactic::Listing, [12, 24], 200),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
