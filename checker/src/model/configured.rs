@@ -7,7 +7,7 @@ use lang::resolved::{Expr, ExprKind, Fact, Level, Module};
 use lang::source::Span;
 use lang::typed::FactKind;
 
-use super::temporal::{Form, split};
+use super::temporal::{Form, Part, split};
 use super::{Behavior, Deadlock, Named, Task};
 use crate::options::Settings;
 
@@ -257,10 +257,7 @@ impl Reader<'_> {
         let parts = split(self.module, &self.guessing(formula));
         let of_form = |form| parts.iter().filter(move |part| part.form == form);
         let init: Vec<Expr> = of_form(Form::Initial).map(|part| part.formula.clone()).collect();
-        let next: Vec<Expr> = match of_form(Form::Box).collect::<Vec<_>>()[..] {
-            [only] => vec![only.action.clone().unwrap_or_else(|| only.formula.clone())],
-            ref all => all.iter().map(|part| part.formula.clone()).collect(),
-        };
+        let next = next_state_conjuncts(&of_form(Form::Box).collect::<Vec<_>>());
         let stray = of_form(Form::Invariant).chain(of_form(Form::BareAction)).next();
         if init.is_empty() || next.is_empty() || stray.is_some() {
             let error = invalid(
@@ -274,6 +271,19 @@ impl Reader<'_> {
         self.fairness = of_form(Form::Liveness).map(|part| part.formula.clone()).collect();
         Some(Behavior { init: conjunction(init, Level::State), next: conjunction(next, Level::Action) })
     }
+}
+
+/// The conjuncts of the next-state action, for the conjuncts `[][A]_v` of a specification. Each of those allows stuttering,
+/// so a step must also satisfy some `A`; otherwise no state would be a deadlock.
+fn next_state_conjuncts(boxes: &[&Part]) -> Vec<Expr> {
+    let actions = boxes.iter().filter_map(|part| part.action.clone());
+    if boxes.len() <= 1 && boxes.iter().all(|part| !part.is_quantified) {
+        return actions.collect();
+    }
+    // As a disjunction, it would generate a step once for each action that holds.
+    let not = |formula: Expr| Expr::new(ExprKind::Not(formula.clone()), Level::Action, formula.span);
+    let has_action = not(conjunction(actions.map(not).collect(), Level::Action));
+    boxes.iter().map(|part| part.formula.clone()).chain([has_action]).collect()
 }
 
 /// The name of a specification of the module that has fairness conditions, with the first of them.

@@ -24,14 +24,18 @@ pub(super) enum Form {
 pub(super) struct Part {
     pub(super) form: Form,
     pub(super) formula: Expr,
-    /// For [`Form::Box`]: `A`, if the conjunct is not under a quantifier.
+    /// For [`Form::Box`]: `A`, or `\E x \in S : A` if the conjunct is under `\A x \in S`.
     pub(super) action: Option<Expr>,
+    /// Whether it is under a quantifier.
+    pub(super) is_quantified: bool,
 }
 
 /// The parts of a formula. A part of a definition with parameters becomes a new definition of the module.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other temporal formulas are not split")]
 pub(super) fn split(module: &mut Module, formula: &Expr) -> Vec<Part> {
-    let whole = |form, formula: &Expr| vec![Part { form, formula: formula.clone(), action: None }];
+    let whole = |form, formula: &Expr| {
+        vec![Part { form, formula: formula.clone(), action: None, is_quantified: false }]
+    };
     let is_constant = |expr: &Expr| expr.level == Level::Constant;
     match &formula.kind {
         _ if formula.level <= Level::State => whole(Form::Initial, formula),
@@ -40,20 +44,30 @@ pub(super) fn split(module: &mut Module, formula: &Expr) -> Vec<Part> {
         ExprKind::Always(inner) if inner.level <= Level::State => whole(Form::Invariant, inner),
         ExprKind::Always(inner) => match &inner.kind {
             ExprKind::ActionBox(action, _) => {
-                vec![Part { form: Form::Box, formula: inner.clone(), action: Some(action.clone()) }]
+                vec![Part {
+                    form: Form::Box,
+                    formula: inner.clone(),
+                    action: Some(action.clone()),
+                    is_quantified: false,
+                }]
             }
             _ => whole(Form::Liveness, formula),
         },
         ExprKind::Quantifier(Quantifier::Forall, binders, body)
             if binders.iter().all(|binder| binder.domain.as_ref().is_some_and(is_constant)) =>
         {
-            let quantify = |part: Part| {
-                let kind = ExprKind::Quantifier(Quantifier::Forall, binders.clone(), part.formula.clone());
-                Part {
-                    form: part.form,
-                    formula: Expr::new(kind, part.formula.level, part.formula.span),
-                    action: None,
-                }
+            let under = |quantifier, body: &Expr| {
+                Expr::new(
+                    ExprKind::Quantifier(quantifier, binders.clone(), body.clone()),
+                    body.level,
+                    body.span,
+                )
+            };
+            let quantify = |part: Part| Part {
+                form: part.form,
+                formula: under(Quantifier::Forall, &part.formula),
+                action: part.action.map(|action| under(Quantifier::Exists, &action)),
+                is_quantified: true,
             };
             split(module, body).into_iter().map(quantify).collect()
         }
@@ -84,6 +98,7 @@ fn split_call(module: &mut Module, def: &Def, conjunct: &Expr, args: &[Expr]) ->
                 form: Form::Liveness,
                 formula: applied(module, def, conjunct.clone(), args),
                 action: None,
+                is_quantified: false,
             }],
         };
     }

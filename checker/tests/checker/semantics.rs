@@ -170,6 +170,18 @@ fn deadlock() {
 }
 
 #[test]
+fn stuttering_hides_no_deadlock_of_a_specification_with_several_actions() {
+    let outcome = |specification: &str| {
+        let module = format!("{HEADER}Init == x = 0\nUp(n) == x < n /\\ x' = x + 1\nS == {specification}");
+        let model = compile(&module, "SPECIFICATION S CHECK_DEADLOCK TRUE", &[], Settings::default());
+        summarize(&check_both(&model, &Options::default(), specification))
+    };
+    assert_eq!(outcome(r"\A n \in {3, 4} : Init /\ [][Up(n)]_x"), "Deadlock at 4");
+    assert_eq!(outcome(r"Init /\ [][Up(5)]_x /\ [][Up(3)]_x"), "Deadlock at 4");
+    assert_eq!(outcome(r"Init /\ \A n \in {3, 4} : [][Up(n) \/ UNCHANGED x]_x"), "4 states");
+}
+
+#[test]
 fn assertions() {
     assert_rows(
         "Init == x = 0\n",
