@@ -6,6 +6,7 @@
 mod axioms;
 mod certificates;
 mod clauses;
+mod handover;
 mod search;
 mod steps;
 mod typing;

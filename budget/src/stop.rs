@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, OnceLock};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The interval at which [`Stop::with_limit`] polls.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -18,6 +18,7 @@ pub struct Stop {
     reason: Arc<OnceLock<Reason>>,
     n_shortages: Arc<AtomicU64>,
     is_short_of_memory: Arc<AtomicBool>,
+    closing: Option<Instant>,
 }
 
 /// The reason for a cancellation.
@@ -34,6 +35,16 @@ pub enum Reason {
 }
 
 impl Stop {
+    /// A token for work that has little time left from some moment on, if there is one.
+    pub fn closing_at(closing: Option<Instant>) -> Self {
+        Self { closing, ..Self::default() }
+    }
+
+    /// Whether little time is left, so that the work should finish what it has instead of searching for more.
+    pub fn is_closing(&self) -> bool {
+        self.closing.is_some_and(|moment| Instant::now() >= moment)
+    }
+
     /// Cancels the work.
     pub fn set(&self, reason: Reason) {
         // Store the reason first, so that a thread that sees the flag also sees a reason.

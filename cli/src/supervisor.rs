@@ -23,6 +23,8 @@ use crate::args::Global;
 use crate::commands::{Output, print_output};
 use crate::progress::{ProgressForm, ProgressState};
 
+/// The part of the time limit that a search leaves to the kernel, if it has proofs to confirm.
+const CLOSING_PERCENT: u32 = 20;
 /// The interval at which interrupts and limits are polled.
 const TICK: Duration = Duration::from_millis(50);
 /// How long a command may keep running after a stop request before a message asks the user to wait.
@@ -44,6 +46,8 @@ pub struct Supervisor {
     interrupted_twice: Arc<AtomicBool>,
     /// When `--time-limit` ends the run.
     deadline: Option<Instant>,
+    /// The start of the last part of the time limit.
+    closing: Option<Instant>,
     at: Arc<Mutex<CurrentWork>>,
 }
 
@@ -81,12 +85,14 @@ struct Limits {
 impl Supervisor {
     /// Creates a supervisor for the global options.
     pub fn new(global: &Global) -> Self {
-        let deadline = global.time_limit.map(|seconds| Instant::now() + Duration::from_secs(seconds.into()));
+        let limit = global.time_limit.map(|seconds| Duration::from_secs(seconds.into()));
+        let deadline = limit.map(|limit| Instant::now() + limit);
         Self {
             form: ProgressForm::of(global),
             stop: Stop::default(),
             interrupted_twice: Arc::default(),
             deadline,
+            closing: limit.map(|limit| Instant::now() + limit * (100 - CLOSING_PERCENT) / 100),
             at: Arc::default(),
         }
     }
@@ -116,7 +122,7 @@ impl Supervisor {
     /// Returns the stop flag for the next file. An interrupt or an exceeded limit sets it; a limit affects
     /// only that file.
     pub fn next_file_stop(&self) -> Stop {
-        let stop = Stop::default();
+        let stop = Stop::closing_at(self.closing);
         if let Some(reason) = self.stop.reason() {
             stop.set(reason);
         }

@@ -20,6 +20,8 @@ pub(crate) struct Account {
     total: Duration,
     work_left: Cell<Duration>,
     time_left: Cell<Duration>,
+    /// Whether some family has a proof that the kernel has yet to confirm.
+    has_unconfirmed: Cell<bool>,
 }
 
 /// How a step is accounted for.
@@ -38,11 +40,18 @@ pub(crate) enum Charge {
 pub(crate) enum Cancellation {
     Watchdog,
     Memory,
+    /// The rest of the time limit is the kernel's.
+    Closing,
 }
 
 impl Account {
     pub(crate) fn new(total: Duration) -> Self {
-        Self { total, work_left: Cell::new(total), time_left: Cell::new(total * WATCHDOG_FACTOR) }
+        Self {
+            total,
+            work_left: Cell::new(total),
+            time_left: Cell::new(total * WATCHDOG_FACTOR),
+            has_unconfirmed: Cell::new(false),
+        }
     }
 
     pub(crate) fn total(&self) -> Duration {
@@ -64,7 +73,17 @@ impl Account {
         self.time_left.set(earlier.time_left.get());
     }
 
-    /// Runs a step with a flag that is set by the caller's, by the watchdog, or by a shortage of memory.
+    /// Leaves the end of the time limit to the kernel. Without that time, the proofs so far would not count.
+    pub(crate) fn await_confirmation(&self) {
+        self.has_unconfirmed.set(true);
+    }
+
+    /// Whether the kernel's time has come.
+    pub(crate) fn is_closing(&self, caller: &Stop) -> bool {
+        self.has_unconfirmed.get() && caller.is_closing()
+    }
+
+    /// Runs a step with a flag that is set by the caller's, by the watchdog, by a shortage of memory, or for the kernel.
     pub(crate) fn spend<T>(
         &self,
         charge: Charge,
@@ -74,7 +93,11 @@ impl Account {
         let stopwatch = Stopwatch::start();
         let time_left = self.time_left.get();
         let n_shortages = caller.n_shortages();
+        let may_close = charge != Charge::Nothing && self.has_unconfirmed.get();
         let cancellation = || {
+            if may_close && caller.is_closing() {
+                return Some(Cancellation::Closing);
+            }
             if charge != Charge::Nothing && caller.n_shortages() > n_shortages {
                 return Some(Cancellation::Memory);
             }
@@ -139,6 +162,17 @@ mod tests {
         let caller = Stop::default();
         assert_eq!(account.spend(Charge::WorkAndTime, &caller, wait_for), ((), Some(Cancellation::Watchdog)));
         assert_eq!((account.left(), caller.reason()), (account.total(), None));
+    }
+
+    #[test]
+    fn the_end_of_the_time_limit_is_left_only_for_a_proof() {
+        let account = Account::new(Duration::from_secs(100));
+        let caller = Stop::closing_at(Some(Instant::now()));
+        assert_eq!(account.spend(Charge::Work, &caller, Stop::is_set), (false, None));
+        account.await_confirmation();
+        assert_eq!(account.spend(Charge::Work, &caller, Stop::is_set), (true, Some(Cancellation::Closing)));
+        assert_eq!(account.spend(Charge::Nothing, &caller, Stop::is_set), (false, None));
+        assert!(!caller.is_set());
     }
 
     #[test]

@@ -18,6 +18,7 @@ use crate::plan::Plan;
 use crate::search::Terms;
 
 /// The ledger of a search, and the work that is left for it.
+#[expect(clippy::struct_excessive_bools, reason = "the limits are independent")]
 pub(crate) struct Turns<'a> {
     pub(crate) problem: &'a Problem,
     pub(crate) ledger: Ledger,
@@ -28,7 +29,7 @@ pub(crate) struct Turns<'a> {
     pub(crate) reserve: Duration,
     /// Whether a method has lacked work, since this was last cleared.
     pub(crate) is_cut_off: bool,
-    /// The number of turns that the watchdog or a shortage of memory has canceled.
+    /// The number of turns that the watchdog or a shortage of memory or time has canceled.
     pub(crate) n_cancellations: usize,
     plan: &'a Plan,
     account: &'a Account,
@@ -36,6 +37,7 @@ pub(crate) struct Turns<'a> {
     resources: Resources<'a>,
     has_met_watchdog: bool,
     has_lacked_memory: bool,
+    has_lacked_time: bool,
 }
 
 impl<'a> Turns<'a> {
@@ -60,6 +62,7 @@ impl<'a> Turns<'a> {
             resources,
             has_met_watchdog: false,
             has_lacked_memory: false,
+            has_lacked_time: false,
         }
     }
 
@@ -76,6 +79,8 @@ impl<'a> Turns<'a> {
         }
         if self.resources.stop.is_short_of_memory() {
             self.has_lacked_memory = true;
+        } else if self.account.is_closing(self.resources.stop) {
+            self.has_lacked_time = true;
         } else if allowed.is_zero() {
             self.is_cut_off = true;
         } else {
@@ -123,6 +128,10 @@ impl<'a> Turns<'a> {
         self.n_cancellations += usize::from(cancellation.is_some());
         self.has_met_watchdog |= cancellation == Some(Cancellation::Watchdog);
         self.has_lacked_memory |= cancellation == Some(Cancellation::Memory);
+        self.has_lacked_time |= cancellation == Some(Cancellation::Closing);
+        if self.ledger.has_unconfirmed() {
+            self.account.await_confirmation();
+        }
         if !work.is_zero() || !findings.is_empty() {
             tracing::info!(?work, time = ?stopwatch.elapsed(), ?findings, ?end, ?cancellation, "turn: {}", method.name());
         }
@@ -135,7 +144,10 @@ impl<'a> Turns<'a> {
 
     /// Whether the search has used up its work, its time or the memory.
     pub(crate) fn is_out_of_time(&self) -> bool {
-        self.has_met_watchdog || self.has_lacked_memory || self.account.left() <= self.for_other_searches
+        self.has_met_watchdog
+            || self.has_lacked_memory
+            || self.has_lacked_time
+            || self.account.left() <= self.for_other_searches
     }
 
     /// The limit that has ended the search, if one has.
@@ -143,7 +155,9 @@ impl<'a> Turns<'a> {
         let is_spent = self.is_out_of_time() || (self.is_cut_off && self.plan.sorted.explanation.is_some());
         let reason = self.resources.stop.reason().or(self.has_lacked_memory.then_some(Reason::Memory));
         let of_cache = self.resources.cache.is_some_and(Cache::has_missed).then_some(RunLimit::Cache);
-        let of_search = of_cache.or(is_spent.then_some(RunLimit::Search)).filter(|_| has_open_goal);
+        let of_time = self.has_lacked_time.then_some(RunLimit::Stopped(Reason::Deadline));
+        let of_search =
+            of_cache.or(of_time).or(is_spent.then_some(RunLimit::Search)).filter(|_| has_open_goal);
         reason.map(RunLimit::Stopped).or(of_search)
     }
 }

@@ -57,6 +57,11 @@ impl Family {
                 Replacement::Definition(_) => literals.get(name).cloned(),
                 Replacement::Value(_) | Replacement::Constant => None,
             };
+            // TLC's users declare model values in this way, but it binds nothing that the module could mention.
+            let is_known = is_declared(name) || is_defined(&module, name);
+            if !is_known && value.as_ref().is_some_and(|it| matches!(it, Value::Model(own) if own == name)) {
+                continue;
+            }
             // With a module, the name may be that of a definition there and of a constant here.
             let is_override = binding.module.is_some() || !is_declared(name);
             if is_override {

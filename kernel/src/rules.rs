@@ -62,7 +62,7 @@ pub use self::joint::{Case, CaseKind, GoalId, Induction};
 pub(crate) use self::liveness::liveness;
 pub(crate) use self::recursion::recursion;
 pub(crate) use self::safety::temporal;
-pub(crate) use self::signature::{Clause, signature};
+pub(crate) use self::signature::{Clause, Signature, signature};
 pub use self::statement::Part;
 
 pub(crate) use self::statement::{Statement, cases, clauses, conjuncts};

@@ -192,6 +192,11 @@ impl Ledger {
         self.defined.contains(&theorem)
     }
 
+    /// Whether some theorem has only a sorted proof.
+    pub fn has_unconfirmed(&self) -> bool {
+        self.defined.iter().any(|theorem| !self.has_kernel_proof(*theorem))
+    }
+
     /// Whether the kernel has derived a theorem from the assumptions.
     pub fn has_kernel_proof(&self, theorem: usize) -> bool {
         self.proofs.contains_key(&theorem) || self.unconditional.contains(&theorem)

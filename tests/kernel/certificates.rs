@@ -14,7 +14,7 @@ use tests::{Setup, local_solving, prove, read, read_file, root};
 use untyped::triggers::Selective;
 
 /// Proves a module, and returns it with its certificate.
-fn certify(problem: Decomposed) -> (Problem, Certificate) {
+pub(super) fn certify(problem: Decomposed) -> (Problem, Certificate) {
     let run = prove(problem, &Setup::default());
     let stop = Stop::default();
     let outlines = outlines(&run, &local_solving(&stop)).expect("outlines");
@@ -30,7 +30,7 @@ fn unconfirmed(report: &Report) -> Vec<&str> {
 }
 
 /// The theorems that a certificate does not confirm, or why it is rejected.
-fn replay(problem: &Problem, certificate: &Certificate) -> Result<Vec<String>, String> {
+pub(super) fn replay(problem: &Problem, certificate: &Certificate) -> Result<Vec<String>, String> {
     let report = check(&problem::kernel_source::source(problem, None), certificate, &TestSolver, &Selective)
         .map_err(|error| error.message)?;
     Ok(unconfirmed(&report).into_iter().map(str::to_owned).collect())

@@ -5,6 +5,7 @@ use budget::stop::Stop;
 use kernel::certificate::{Attempt, Triggers};
 use kernel::{Advisor, Answer, GoalView, Query, Role, Solver};
 use untyped::pool::Pool;
+use untyped::symbols::{EXISTENCE, PARTS, symbols};
 
 /// The Z3 of the tests.
 #[derive(Debug)]
@@ -23,19 +24,22 @@ impl Solver for TestSolver {
 const COSTLY_AXIOMS: [&str; 6] =
     ["PigeonholeOutside", "Removal", "Listing", "CompleteListing", "FarRemainder", "TailSize"];
 
-/// An advisor that selects every hypothesis, first without and then with the axioms, and at last with folded definitions.
+/// An advisor that selects every hypothesis, first without and then with the axioms, and at last with folded definitions
+/// and with the laws of witnesses.
 #[derive(Debug)]
 pub struct Everything;
 
 impl Advisor for Everything {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
         let attempt = |(has_axioms, triggers)| {
-            let is_costly =
-                |name: &str| COSTLY_AXIOMS.iter().any(|it| name.strip_prefix("axiom ") == Some(it));
+            let is_costly = |name: &str| {
+                name.starts_with(PARTS)
+                    || COSTLY_AXIOMS.iter().any(|it| name.strip_prefix("axiom ") == Some(it))
+            };
             let offered = goal
                 .hypotheses
                 .iter()
-                .filter(|it| it.role != Role::Axiom || (has_axioms && !is_costly(&it.name)));
+                .filter(|it| (has_axioms || it.role != Role::Axiom) && !is_costly(&it.name));
             let using = offered.map(|it| it.name.clone()).collect();
             Attempt {
                 using,
@@ -50,6 +54,11 @@ impl Advisor for Everything {
         };
         let [plain, with_axioms] = [(false, Triggers::Bounds), (true, Triggers::Selective)].map(attempt);
         let folded = Attempt { fold: true, operands: true, simplify: true, rlimit: 30_000, ..plain.clone() };
-        vec![plain, with_axioms, folded]
+        let with_laws = Attempt { existence: true, guided: true, unfold: true, ..plain.clone() };
+        let mut attempts = vec![plain, with_axioms, folded];
+        if symbols(goal.formula).contains(EXISTENCE) {
+            attempts.push(with_laws);
+        }
+        attempts
     }
 }

@@ -82,6 +82,8 @@ pub struct GeneratedInvariants {
     pub formulas: Vec<Expr>,
     /// The obligation that depends on all of theirs. Every proof that uses one of them depends on it.
     pub whole: ObligationIdx,
+    /// Whether they follow from the earlier invariants in each state, rather than by induction.
+    pub is_implied: bool,
 }
 
 /// A node of the tree.
@@ -176,6 +178,8 @@ pub struct Alternative {
     pub parts: Vec<Part>,
     /// For an induction over steps: the conjuncts of the invariant.
     pub conjuncts: Vec<Conjunct>,
+    /// An invariant that it proves from the earlier ones and then assumes, with its label.
+    pub lemma: Option<(&'static str, Expr)>,
 }
 
 /// A part of an alternative, proved by the first of its candidates whose obligations are all proved.
@@ -204,7 +208,14 @@ pub struct CandidateProof {
 impl Alternative {
     /// An alternative without parts and conjuncts.
     pub(crate) fn of(name: &str, node: NodeId, obligations: Vec<ObligationIdx>) -> Self {
-        Self { name: name.to_owned(), node, obligations, parts: Vec::new(), conjuncts: Vec::new() }
+        Self {
+            name: name.to_owned(),
+            node,
+            obligations,
+            parts: Vec::new(),
+            conjuncts: Vec::new(),
+            lemma: None,
+        }
     }
 
     /// The obligations that prove it, given the index of the candidate for each part; the default index is 0.

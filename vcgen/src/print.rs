@@ -85,7 +85,7 @@ pub fn source_lambda(program: &Program, params: &[LocalId], formula: &Expr) -> S
 }
 
 /// Unused names for some free variables, and the [`source_formula`] with these names.
-fn in_scope(program: &Program, params: &[LocalId], formula: &Expr) -> (Vec<String>, String) {
+pub fn in_scope(program: &Program, params: &[LocalId], formula: &Expr) -> (Vec<String>, String) {
     let formula = with_unnamed_expanded(program, formula);
 
     let module = &program.module;

@@ -233,6 +233,10 @@ pub struct Attempt {
     /// Whether a `CHOOSE` of a greatest or least member has its law, and remainders are left to their axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub laws: bool,
+    /// Whether an existential formula or a `CHOOSE` has the laws that give a set, a function, a large number or an extreme
+    /// member as its witness.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub existence: bool,
     /// Whether, with `finiteness`, the image of an injection is as large as its domain.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub injections: bool,

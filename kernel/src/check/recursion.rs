@@ -9,7 +9,7 @@ use super::{Checker, formula};
 use crate::certificate::{Rule, Step};
 use crate::load::Loaded;
 use crate::logic::{as_formula, as_value};
-use crate::rules::{self, Clause, Goal, Induction, Statement};
+use crate::rules::{self, Clause, Goal, Induction, Signature, Statement};
 use crate::term::Term;
 use crate::translate::is_mutually_recursive;
 
@@ -35,6 +35,11 @@ impl<'a> Checker<'a> {
         self.definition(DefId::from_index(index))
     }
 
+    /// The subjects by which the rule `signature` knows the recursive definitions with a name.
+    pub fn recursive_subjects(&self, name: &str) -> Vec<String> {
+        self.recursive_definitions(name).map(|id| self.subject_of(id)).collect()
+    }
+
     /// The names of all recursive definitions, with those that the formulas of a certificate bring in.
     pub fn recursive_names(&self) -> IndexSet<String> {
         self.loaded.module.defs.iter().filter(|it| it.recursive).map(|it| it.name.clone()).collect()
@@ -57,12 +62,16 @@ impl<'a> Checker<'a> {
             let (id, args) = clause_definition(self.loaded, step, clause, args)?;
             self.translator.body(id, args)
         };
-        let [goal, law, equation] = rules::signature(&call, &params, &body, is_function, translate)?;
+        let Signature { goal, law, equation, continuity } =
+            rules::signature(&call, &params, &body, is_function, translate)?;
 
-        let laws = vec![
+        let mut laws = vec![
             Statement::new(&format!("signature of {}", step.subject), &law)?,
             Statement::new(&format!("equation of {}", step.subject), &equation)?,
         ];
+        if let Some(continuity) = continuity {
+            laws.push(Statement::unconditional(&format!("continuity of {}", step.subject), continuity));
+        }
         Ok((Induction::of_formula(&goal, &self.known)?, laws))
     }
 

@@ -200,12 +200,7 @@ impl Fold {
     /// A copy with fresh variables, which also replace the state variables. A law about two such copies
     /// compares any two calls, in any two states.
     pub(super) fn renamed(&self) -> Self {
-        let of_state = self.value.subterms().into_iter().filter(|term| matches!(term.op, Op::Variable(..)));
-        let mut renaming = IndexMap::new();
-        for old in self.variables.iter().cloned().chain(of_state) {
-            let new = Term::fresh(name_of(&old));
-            renaming.insert(old, new);
-        }
+        let renaming = any_call(&self.variables, &self.value);
         Self { variables: renaming.values().cloned().collect(), ..self.with(&renaming) }
     }
 
@@ -231,7 +226,7 @@ impl Fold {
 
 /// Some laws of a fold, which a hint selects together.
 pub(super) struct Laws {
-    /// The first word of their name: `sum`, `order`, `product`, `update`, `selection` or `replay`.
+    /// The first word of their name: `sum`, `order`, `product`, `parts`, `update`, `selection` or `replay`.
     pub(super) kind: &'static str,
     /// The laws, each made by [`law`].
     pub(super) formulas: Vec<Term>,
@@ -253,6 +248,12 @@ pub(super) fn law(folds: &[&Fold], are_defined: &Term, formula: Term) -> Term {
     let mut operands = vec![implies(are_defined, formula)];
     operands.extend(folds.iter().map(|fold| fold.value.clone()));
     forall(&variables, Term::new(Op::Trigger, operands))
+}
+
+/// A fresh variable for each of some variables of a call, and for each state variable that it reads.
+fn any_call(variables: &[Term], call: &Term) -> IndexMap<Term, Term> {
+    let of_state = call.subterms().into_iter().filter(|term| matches!(term.op, Op::Variable(..)));
+    variables.iter().cloned().chain(of_state).map(|old| (old.clone(), Term::fresh(name_of(&old)))).collect()
 }
 
 /// Replaces each occurrence of the closed term `old`.

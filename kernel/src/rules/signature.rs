@@ -2,11 +2,12 @@
 //! their types, its value satisfies a postcondition.
 
 use super::mentions;
+use super::well_founded::for_smaller;
 use crate::Result;
-use crate::binding::{bind, open, open_fresh, rename};
+use crate::binding::{bind, open, open_fresh, prime, rename};
 use crate::logic::{
-    and, apply, as_formula, as_value, binary, equal, forall, implies, is_integer, is_natural, less, member,
-    not, triggered, truth,
+    and, apply, as_formula, as_value, binary, equal, forall, implies, is_integer, is_natural, less, make,
+    member, not, triggered, truth,
 };
 use crate::term::{Level, Op, Term};
 
@@ -21,17 +22,29 @@ pub(crate) enum Clause {
     Measure,
 }
 
+/// The result of [`signature`].
+pub(crate) struct Signature {
+    /// The formula to prove.
+    pub(crate) goal: Term,
+    /// That the postcondition holds.
+    pub(crate) law: Term,
+    /// That the defining equation holds.
+    pub(crate) equation: Term,
+    /// See [`continuity`].
+    pub(crate) continuity: Option<Term>,
+}
+
 /// Translates a clause, applied to some arguments.
 type Translate<'a> = &'a mut dyn FnMut(Clause, &[Term]) -> Result<Term>;
 
-/// For a recursive definition `call == body`: a formula to prove, and the two laws that follow from it.
+/// For a recursive definition `call == body`: a formula to prove, and the laws that follow from it.
 ///
 /// Call the parameters *admissible* if they satisfy the precondition. For a function `f[x \in S] == e`, they
 /// include `x`, which must be in `S`; the body is then `e`, and a call is an application `f[y]`.
 ///
 /// # Premises
 ///
-/// The first formula. For admissible parameters, and an arbitrary operator `F` in place of the recursive one:
+/// The [goal](Signature::goal). For admissible parameters, and an arbitrary operator `F` in place of the recursive one:
 ///
 /// - The body terminates: for each call on which it depends, the arguments are admissible, the measure of the
 ///   parameters is in `Nat`, and that of the arguments is a smaller integer.
@@ -54,8 +67,8 @@ type Translate<'a> = &'a mut dyn FnMut(Clause, &[Term]) -> Result<Term>;
 ///
 /// # Conclusion
 ///
-/// The second formula: for all admissible parameters, the value of the call satisfies the postcondition. The
-/// third: it equals the body.
+/// For all admissible parameters, the value of the call satisfies the postcondition, and equals the body. A predicate of the
+/// state also gets the law of [`continuity`].
 ///
 /// # Soundness
 ///
@@ -69,7 +82,7 @@ pub(crate) fn signature(
     body: &Term,
     is_function: bool,
     translate: Translate<'_>,
-) -> Result<[Term; 3]> {
+) -> Result<Signature> {
     let operator = Term::fresh("F").op.clone();
     let mut variables = params.to_vec();
     let mut value = call.clone();
@@ -118,7 +131,23 @@ pub(crate) fn signature(
     } else {
         forall(&variables, triggered(&value, equation))
     };
-    Ok([goal, law, equation])
+    let is_predicate = body.op == Op::If && body.subterms().iter().any(|it| matches!(it.op, Op::Bool(_)));
+    let continuity = (is_predicate && value.level == Level::State)
+        .then(|| continuity(&variables, &value, &premise, &measure));
+    Ok(Signature { goal, law, equation, continuity })
+}
+
+/// The law by which a recursive predicate stays true in a step: it does if it does wherever it does for all smaller measures.
+///
+/// - Premises: none.
+/// - Side conditions: none.
+/// - Conclusion: the result, which is an action.
+/// - Soundness: it is an instance of induction on a natural number, which holds for any formula in any step.
+fn continuity(variables: &[Term], value: &Term, premise: &Term, measure: &Term) -> Term {
+    let holds = and([premise.clone(), is_natural(measure), as_formula(value.clone())]);
+    let stays = implies(&holds, as_formula(prime(value)));
+    let is_inductive = forall(variables, implies(&for_smaller(variables, measure, &stays), stays.clone()));
+    implies(&is_inductive, forall(variables, stays))
 }
 
 /// The call that is being defined, with which each recursive call is compared.
@@ -172,7 +201,8 @@ struct Calls {
 impl Calls {
     /// The formula that each call on which the value of a term depends has a property.
     ///
-    /// An `IF` depends on its condition and on the branch that this selects. A construct that binds a variable
+    /// An `IF` depends on its condition and on the branch that this selects. A conjunction or a disjunction depends on each
+    /// operand unless one before it has decided it, since formulas are true or false. A construct that binds a variable
     /// depends on its domain, and on its body for each member of that. Any other term depends on all operands.
     fn satisfy(&self, term: &Term, property: &mut dyn FnMut(&Term) -> Result<Term>) -> Result<Term> {
         if !mentions(term, &self.operator) {
@@ -187,6 +217,11 @@ impl Calls {
                 implies(condition, self.satisfy(yes, property)?),
                 implies(&not(condition), self.satisfy(no, property)?),
             ]),
+            (Op::And | Op::Or, [first, rest @ ..]) => {
+                let goes_on = if term.op == Op::And { first.clone() } else { not(first) };
+                let rest = make(term.op.clone(), rest.to_vec());
+                and([self.satisfy(first, property)?, implies(&goes_on, self.satisfy(&rest, property)?)])
+            }
             (_, [domain, binder]) if matches!(binder.op, Op::Bind(_)) => {
                 let (x, body) = open_fresh(binder);
                 let of_body = binary(Op::Forall, domain, &bind(&x, &self.satisfy(&body, property)?));

@@ -80,6 +80,12 @@ impl Statement {
         Ok(this)
     }
 
+    /// A formula without temporal operators as a statement that is not split into premises and conclusions.
+    pub(crate) fn unconditional(name: &str, formula: Term) -> Self {
+        let conclusion = Part { name: String::new(), is_always: false, formula };
+        Self { name: name.to_owned(), conclusions: vec![conclusion], ..Self::default() }
+    }
+
     /// Splits off the first premise of a formula, which may be the bound of an outer variable.
     fn take_premise(&mut self, formula: &Term) -> Option<Implication> {
         match (&formula.op, &formula.args[..]) {

@@ -28,7 +28,7 @@ use crate::term::{Op, SetOp, Term};
 ///
 /// [`Sum::is_number`], [`Sum::is_bounded`] and [`Sum::is_within_products`] hold of any call. [`Sum::differs_little`], [`Sum::is_shifted`]
 /// and [`Sum::is_at_most`] hold of any two calls, and [`Sum::differs_at`] does for any value too.
-/// [`union_law`] and [`tail_law`] are about calls whose sets have a certain form.
+/// [`parts_law`] is about any three calls, and [`union_law`] and [`tail_law`] are about calls whose sets have a certain form.
 ///
 /// # Soundness
 ///
@@ -46,6 +46,7 @@ pub(super) fn sum_laws(fold: &Fold) -> Vec<Laws> {
         Laws { kind: "sum", formulas: vec![of_one(first.is_number()), of_two(are_related)] },
         Laws { kind: "order", formulas: vec![of_one(first.is_bounded()), of_two(first.is_at_most(&second))] },
         Laws { kind: "product", formulas: vec![of_one(first.is_within_products())] },
+        Laws { kind: "parts", formulas: vec![of_one(first.is_number()), parts_law(fold)] },
     ];
 
     laws[0].formulas.extend(union_law(fold).into_iter().chain(tail_law(fold)));
@@ -82,6 +83,17 @@ fn union_law(fold: &Fold) -> Option<Term> {
     let formula = implies(&whole.all(|x| adds_up(&|sum| sum.weight(x))), adds_up(&Sum::total));
     let are_defined = and([&whole, &left, &right].map(Sum::is_defined));
     Some(law(&[&whole.fold, &left.fold, &right.fold], &are_defined, formula))
+}
+
+/// For any three calls: if the weights in two of them together are at most those in the third, so are the totals.
+fn parts_law(fold: &Fold) -> Term {
+    let sums = [(); 3].map(|()| Sum { fold: fold.renamed() });
+    let [left, right, whole] = &sums;
+    let fits = |of: &dyn Fn(&Sum) -> Term| at_most(&arithmetic("+", &of(left), &of(right)), &of(whole));
+
+    let weights_fit = and(sums.iter().map(|it| it.all(|x| fits(&|sum| sum.weight(x)))));
+    let are_defined = and(sums.iter().map(Sum::is_defined));
+    law(&sums.each_ref().map(|it| &it.fold), &are_defined, implies(&weights_fit, fits(&Sum::total)))
 }
 
 /// [`Sum::is_shifted`] for any two calls over sets `1..n`. None unless the set is a variable of the fold.

@@ -41,6 +41,8 @@ pub(crate) struct Encoding {
     unfolds: bool,
     /// See [`Attempt::laws`].
     pub(super) has_laws: bool,
+    /// See [`Attempt::existence`].
+    pub(super) has_existence: bool,
     /// See [`Attempt::finiteness`].
     pub(super) has_finiteness: bool,
     /// See [`Attempt::injections`].
@@ -69,6 +71,7 @@ impl Encoding {
         Self {
             unfolds: attempt.unfold || attempt.simplify || attempt.fold,
             has_laws: attempt.laws,
+            has_existence: attempt.existence,
             has_finiteness: attempt.finiteness,
             has_injections: attempt.injections,
             shares: attempt.simplify,

@@ -183,9 +183,8 @@ fn state_literal(text: &mut String, id: usize, key: &Term) {
 /// same application of the other, so that its triggers match too. The assertion is true, since `touch` is.
 fn link_versions(text: &mut String, id: usize, other_id: usize, arity: usize) {
     let variables: Vec<u32> = (0..).take(arity).collect();
-    let args = variables.iter().fold(String::new(), |args, x| format!("{args} x{x}"));
-    let first = format!("(s{id}{args})");
-    let second = format!("(s{other_id}{args})");
+    let first = application(id, &variables);
+    let second = application(other_id, &variables);
     let _ = writeln!(
         text,
         "(assert (forall ({}) (! (and (touch {first}) (touch {second})) :pattern ({first}) :pattern ({second}))))",
@@ -198,8 +197,6 @@ fn link_versions(text: &mut String, id: usize, other_id: usize, arity: usize) {
 fn compare_operands(text: &mut String, id: usize, arity: usize) {
     let variables: Vec<u32> = (0..).take(2 * arity).collect();
     let (first, second) = variables.split_at(arity);
-    let call =
-        |operands: &[u32]| operands.iter().fold(format!("(s{id}"), |call, x| format!("{call} x{x}")) + ")";
     let cases = first
         .iter()
         .zip(second)
@@ -208,9 +205,14 @@ fn compare_operands(text: &mut String, id: usize, arity: usize) {
         text,
         "(assert (forall ({}) (! (and{cases}) :pattern ({} {}))))",
         binders(&variables),
-        call(first),
-        call(second)
+        application(id, first),
+        application(id, second)
     );
+}
+
+/// A symbol, applied to some variables.
+fn application(id: usize, variables: &[u32]) -> String {
+    variables.iter().fold(format!("(s{id}"), |call, x| format!("{call} x{x}")) + ")"
 }
 
 /// The declarations of the variables of a quantifier.

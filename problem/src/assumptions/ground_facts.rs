@@ -10,7 +10,8 @@ use super::{CandidateGenerator, Strength, add_true_candidates, generalized_const
 /// Adds to a module the ground facts that are true of the model and that it does not have yet. Returns the texts of those, and of
 /// the ones that it has.
 pub fn add_ground_facts(module: &mut Module, model: &ConfiguredModel) -> Vec<String> {
-    let (constants, strength) = (generalized_constants(module, model), Strength::Relations);
+    let constants = generalized_constants(module, model);
+    let strength = Strength::Relations;
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     for left in &constants {
         let mut formulas = Vec::new();

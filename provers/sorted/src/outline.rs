@@ -1,6 +1,7 @@
 //! Extracts from a run how the prover proved each theorem: the method, inferred invariants, unsat cores and
 //! refinement witnesses (the abstract action that each branch, or case, of the next-state action simulates).
 
+mod recursions;
 pub mod tactics;
 pub mod type_invariants;
 
@@ -12,10 +13,9 @@ use kernel::certificate::Witness;
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::walk::{any_reachable, free_locals};
-use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId, TemporalOp};
-use vcgen::decompose::{BY_MODEL_CHECK, BY_STEPS, Decomposition, Postcondition};
+use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, TemporalOp};
+use vcgen::decompose::{BY_MODEL_CHECK, BY_STEPS, Decomposition};
 use vcgen::obligation::{CandidateProof, ObligationIdx, ObligationKind, Source, TheoremPlan};
-use vcgen::program::{Equation, Recursion};
 
 use crate::attempt::{Attempt, Finding};
 use crate::outline::tactics::tactics;
@@ -48,6 +48,13 @@ pub struct ProvedTheorem<'a> {
     pub uses: &'a BTreeSet<String>,
 }
 
+impl<'a> ProvedTheorem<'a> {
+    /// The invariant that its proof derives from the earlier ones, with its label.
+    fn lemma(&self) -> Option<&'a (&'static str, Expr)> {
+        self.plan.alternatives.get(self.alternative?)?.lemma.as_ref()
+    }
+}
+
 /// Fills an empty outline with the proofs of some theorems.
 pub fn outline(proofs: SortedProofs<'_>, proved: Vec<ProvedTheorem<'_>>, empty: Outline) -> Outline {
     let SortedProofs { decomposition, attempts, stored } = proofs;
@@ -71,73 +78,26 @@ impl Reader<'_> {
             .implicit_assumptions
             .iter()
             .filter(|it| it.about != ImplicitAssumptionKind::Variable && !it.theorems.is_empty());
-        let measures = |id: OperatorId| {
-            let operator = &self.module.operators[id];
-            let argument = if let ExprKind::Function(binder, _) = &operator.body.kind {
-                Some(binder.local)
-            } else {
-                None
-            };
-            let mut all = self.measures(&operator.params.iter().copied().chain(argument).collect::<Vec<_>>());
-            all.extend(self.guarded_measure(id));
-            all
-        };
-        let program = &self.decomposition.program;
-        let is_sum = |id: &_| program.recursion(*id).is_some_and(Recursion::is_sum_over_set);
         let of_instances =
             tree.obligations.iter_enumerated().filter(|(_, it)| it.id.contains(".assumptions."));
         let inferred = tree.generated_invariants.iter().flat_map(|it| it.formulas.iter().zip(&it.conjuncts));
         let name =
             |formula| format!("({})", vcgen::print::source_formula(&self.decomposition.program, formula));
+        let lemmas = proved.iter().filter_map(|it| it.lemma());
+        let mut labels: BTreeMap<String, String> =
+            inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect();
+        labels.extend(lemmas.map(|(label, formula)| (name(formula), (*label).to_owned())));
         Outline {
-            labels: inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect(),
+            labels,
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
             own_facts: self.module.facts.iter().filter(|it| it.root).map(|it| it.name.clone()).collect(),
-            recursions: program
-                .recursive()
-                .map(|id| (self.module.operators[id].name.clone(), measures(id)))
-                .collect(),
+            recursions: self.decomposition.program.recursive().map(|id| self.recursion(id)).collect(),
             added_sums: self.stored.sum_definitions(self.module),
-            postconditions: program.recursive().flat_map(|id| self.postconditions(id)).collect(),
-            sums_over_sets: program
-                .recursive()
-                .filter(is_sum)
-                .map(|id| self.module.operators[id].name.clone())
-                .collect(),
             theorems: proved.into_iter().map(|it| self.theorem(it)).collect(),
             instance_cores: of_instances.map(|(idx, _)| self.core(idx)).collect(),
             ..empty
         }
-    }
-
-    /// The prover's measure of a recursive definition, as a certificate formula that is no number outside the guard.
-    fn guarded_measure(&self, operator: OperatorId) -> Option<String> {
-        let program = &self.decomposition.program;
-        let recursion = program.recursion(operator)?;
-        let (Equation { binders, guard, .. }, measure) =
-            (recursion.equations.last()?, recursion.measure.as_ref()?);
-
-        let names: Vec<LocalId> = binders.iter().map(|it| it.local).collect();
-        let none = Expr::new(ExprKind::Bool(false), Sort::Int, measure.span);
-        let guarded = Expr::new(ExprKind::If(guard.clone(), measure.clone(), none), Sort::Int, measure.span);
-        Some(vcgen::print::source_lambda(program, &names, &guarded))
-    }
-
-    /// The postconditions of a recursive definition that the prover has needed and proved.
-    fn postconditions(&self, operator: OperatorId) -> Vec<(String, [String; 2])> {
-        let program = &self.decomposition.program;
-        let is_proved = |source: &Source| {
-            source.obligation().and_then(|idx| self.attempts.get(&idx)).is_some_and(Attempt::is_proved)
-        };
-        let all = program.recursion(operator).into_iter().flat_map(|it| &it.postconditions);
-
-        let step = |it: &Postcondition| {
-            let formulas =
-                [vcgen::print::source_formula(program, &it.statement), self.guarded_measure(operator)?];
-            Some((self.module.operators[operator].name.clone(), formulas))
-        };
-        all.filter(|it| it.sources.iter().all(is_proved)).filter_map(step).collect()
     }
 
     /// The position of a theorem's proof among the steps of the search, unless all are proved as written.
@@ -150,7 +110,7 @@ impl Reader<'_> {
 
     /// The auxiliary invariants of a theorem's specification that were proved before it, and then its conjectures.
     fn auxiliary_invariants(&self, plan: &TheoremPlan) -> Vec<Vec<String>> {
-        let Decomposition { program, tree, .. } = self.decomposition;
+        let tree = &self.decomposition.tree;
         let specification = self.decomposition.specification_of(plan.fact);
         let is_related = |step: &&Step| {
             let mut owners = tree.theorems.iter().filter(|it| it.name == step.theorem);
@@ -169,14 +129,20 @@ impl Reader<'_> {
             }
         }
 
-        let own = tree
-            .generated_invariants
-            .iter()
-            .filter(|it| it.about.0 == plan.fact && self.attempts.contains_key(&it.whole));
-        let texts =
-            own.flat_map(|it| &it.formulas).map(|formula| vcgen::print::source_formula(program, formula));
-        let conjectures = texts.filter(|text| !proved.contains(text)).collect();
+        let mut conjectures = self.own_invariants(plan, false);
+        conjectures.retain(|text| !proved.contains(text));
         [proved, conjectures].into_iter().filter(|group| !group.is_empty()).collect()
+    }
+
+    /// The invariants that were generated for a theorem and attempted: the implied ones, or the inductive ones.
+    fn own_invariants(&self, plan: &TheoremPlan, is_implied: bool) -> Vec<String> {
+        let Decomposition { program, tree, .. } = self.decomposition;
+        let own = tree.generated_invariants.iter().filter(|it| {
+            it.about.0 == plan.fact && it.is_implied == is_implied && self.attempts.contains_key(&it.whole)
+        });
+        own.flat_map(|it| &it.formulas)
+            .map(|formula| vcgen::print::source_formula(program, formula))
+            .collect()
     }
 
     fn theorem(&self, verdict: ProvedTheorem<'_>) -> TheoremOutline {
@@ -196,6 +162,10 @@ impl Reader<'_> {
             }
             core
         };
+        let mut implied = self.own_invariants(plan, true);
+        implied.extend(
+            verdict.lemma().map(|(_, it)| vcgen::print::source_formula(&self.decomposition.program, it)),
+        );
         TheoremOutline {
             origin: if plan.root { Origin::Root } else { Origin::Extended },
             name: plan.name.clone(),
@@ -209,6 +179,7 @@ impl Reader<'_> {
             untyped: Vec::new(),
             needs_repetition: false,
             inferred: self.auxiliary_invariants(plan),
+            implied,
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),
             cores: verdict.needed.iter().map(|idx| with_cited(self.core(*idx))).collect(),

@@ -11,3 +11,5 @@ mod advisor;
 pub mod cores;
 pub mod outline;
 pub mod search;
+mod selection;
+mod tactics;

@@ -18,12 +18,8 @@ pub struct Outline {
     pub written: Vec<(String, lang::source::Span)>,
     /// The sorts of the variables, as formulas.
     pub type_invariants: Vec<String>,
-    /// Each recursive definition, with candidate measures.
-    pub recursions: Vec<(String, Vec<String>)>,
-    /// The postconditions that proofs use, each with its definition and its measure.
-    pub postconditions: Vec<(String, [String; 2])>,
-    /// Those definitions that are sums over sets.
-    pub sums_over_sets: BTreeSet<String>,
+    /// The recursive definitions.
+    pub recursions: Vec<RecursionOutline>,
     /// The name and the definition of each sum that inferred invariants use, and that the module lacks.
     pub added_sums: Vec<(String, String)>,
     /// The proved theorems, in the order of their proofs.
@@ -56,6 +52,21 @@ impl Outline {
         }
         self.theorems.retain(|theorem| needed.contains(&theorem.name));
     }
+}
+
+/// What the prover knows of a recursive definition.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct RecursionOutline {
+    /// Its name.
+    pub name: String,
+    /// Whether it is a sum over a set, whose equation would only unfold it without end.
+    pub is_sum_over_set: bool,
+    /// Candidate measures.
+    pub measures: Vec<String>,
+    /// Candidate signatures, of which one is wanted: each is a precondition, a postcondition and a measure.
+    pub signatures: Vec<[String; 3]>,
+    /// Whether a proof uses more than its equation: a postcondition, or that it stays true.
+    pub has_lemma: bool,
 }
 
 /// The module that states a theorem.
@@ -110,6 +121,8 @@ pub struct TheoremOutline {
     pub uses: BTreeSet<String>,
     /// Groups of auxiliary invariants that its proof may assume.
     pub inferred: Vec<Vec<String>>,
+    /// The invariants that its proof derives from the earlier ones, without induction.
+    pub implied: Vec<String>,
     /// Candidate measures for an induction.
     pub measures: Vec<String>,
     /// The unsat cores of its obligations.

@@ -13,7 +13,7 @@ use untyped::triggers::Selective;
 
 use crate::advisor::{Portfolio, Repetition};
 use crate::cores::Cores;
-use crate::outline::{Method, Origin, Outline, TheoremOutline};
+use crate::outline::{Method, Origin, Outline, RecursionOutline, TheoremOutline};
 
 /// A certificate with the kernel's report on it, or why the kernel cannot read the module.
 pub type Found = Result<(Certificate, Report), LoadError>;
@@ -78,10 +78,11 @@ fn search_without(
 /// All formulas that a step for this module may mention.
 fn formulas(outline: &Outline) -> Vec<String> {
     let mut all: BTreeSet<&String> = outline.type_invariants.iter().collect();
-    all.extend(outline.recursions.iter().flat_map(|(_, measures)| measures));
-    all.extend(outline.postconditions.iter().flat_map(|(_, formulas)| formulas));
+    for recursion in &outline.recursions {
+        all.extend(recursion.measures.iter().chain(recursion.signatures.iter().flatten()));
+    }
     for theorem in &outline.theorems {
-        all.extend(theorem.inferred.iter().flatten().chain(&theorem.measures));
+        all.extend(theorem.inferred.iter().flatten().chain(&theorem.implied).chain(&theorem.measures));
         all.extend(theorem.untyped.iter().flat_map(|it| it.formulas.iter().chain(it.invariants())));
         all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
         all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
@@ -128,35 +129,7 @@ impl Search<'_, '_> {
             later_facts: None,
             is_brief: true,
         };
-        for (name, definition) in &outline.added_sums {
-            let _ = self.step(name, Rule::Sum, std::slice::from_ref(definition), brief);
-        }
-        let is_written = |(name, _): &&(String, _)| outline.added_sums.iter().all(|(added, _)| added != name);
-        for (name, measures) in outline.recursions.iter().filter(is_written).collect::<IndexSet<_>>() {
-            // The defining equation of a sum over a set would only unfold it without end.
-            let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
-            let _ = is_sum && outline.sums_over_sets.contains(name)
-                || measures.iter().any(|measure| {
-                    self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
-                });
-        }
-
-        // A definition is copied for each operator that it is passed, and the copy for an inferred formula is named anew.
-        let names = self.checker.recursive_names();
-        let renamed: BTreeSet<String> = outline
-            .recursions
-            .iter()
-            .filter(|(name, _)| !names.contains(name))
-            .map(|(name, _)| template(name))
-            .collect();
-        let is_known = |name: &String| outline.recursions.iter().any(|(known, _)| known == name);
-        for name in names.iter().filter(|name| !is_known(name) && renamed.contains(&template(name))) {
-            let _ = self.step(name, Rule::Sum, &[], brief);
-        }
-
-        for (name, formulas) in &outline.postconditions {
-            let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
-        }
+        self.recursions(brief);
 
         // The theorems of extended modules come first, so that the module's own lemmas do not crowd their queries.
         // Repetitions are cheap, so the needed ones come first, with the lemmas that they may use. Other theorems keep
@@ -201,9 +174,52 @@ impl Search<'_, '_> {
             } else {
                 self.lemma(theorem, portfolio);
             }
-            let is_its_step = |it: &Step| it.subject == theorem.name && it.rule != Rule::AuxiliaryInduction;
+            let is_its_step = |it: &Step| {
+                it.subject == theorem.name
+                    && !matches!(it.rule, Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction)
+            };
             if !self.steps.last().is_some_and(is_its_step) {
                 unconfirmed.insert(theorem.name.clone());
+            }
+        }
+    }
+
+    /// Establishes the equations and the laws of the recursive definitions.
+    fn recursions(&mut self, brief: Portfolio<'_>) {
+        let Outline { added_sums, recursions, .. } = self.outline;
+        for (name, definition) in added_sums {
+            let _ = self.step(name, Rule::Sum, std::slice::from_ref(definition), brief);
+        }
+        let is_written = |it: &&RecursionOutline| added_sums.iter().all(|(added, _)| *added != it.name);
+        for recursion in recursions.iter().filter(is_written).collect::<IndexSet<_>>() {
+            self.recursion(recursion, brief);
+        }
+
+        // A definition is copied for each operator that it is passed, and the copy for an inferred formula is named anew.
+        let names = self.checker.recursive_names();
+        let renamed: BTreeSet<String> =
+            recursions.iter().filter(|it| !names.contains(&it.name)).map(|it| template(&it.name)).collect();
+        let is_known = |name: &String| recursions.iter().any(|it| it.name == *name);
+        for name in names.iter().filter(|name| !is_known(name) && renamed.contains(&template(name))) {
+            let _ = self.step(name, Rule::Sum, &[], brief);
+        }
+    }
+
+    /// An equation that needs no precondition is the cheapest to use. A signature has the prover's own argument.
+    fn recursion(&mut self, recursion: &RecursionOutline, brief: Portfolio<'_>) {
+        let RecursionOutline { name, is_sum_over_set, measures, signatures, has_lemma } = recursion;
+        let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
+        if is_sum && *is_sum_over_set {
+            return;
+        }
+        let has_equation = measures
+            .iter()
+            .any(|it| self.step(name, Rule::Recursion, std::slice::from_ref(it), brief).is_ok());
+        if *has_lemma || !(is_sum || has_equation) {
+            let portfolio = Portfolio { is_brief: !has_lemma, ..brief };
+            for subject in self.checker.recursive_subjects(name) {
+                let _ =
+                    signatures.iter().any(|it| self.step(&subject, Rule::Signature, it, portfolio).is_ok());
             }
         }
     }
@@ -244,12 +260,17 @@ impl Search<'_, '_> {
 
     fn lemma(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
         let name = &theorem.name;
-        let mut measures = theorem.measures.iter().filter(|_| theorem.method == Method::Induction);
-        let brief =
-            Portfolio { is_brief: portfolio.is_brief || theorem.method == Method::Induction, ..portfolio };
-        if measures.any(|it| self.step(name, Rule::WellFounded, std::slice::from_ref(it), portfolio).is_ok())
-            || self.step(name, Rule::Deduction, &[], brief).is_ok()
-        {
+        let is_induction = theorem.method == Method::Induction;
+        let brief = Portfolio { is_brief: portfolio.is_brief || is_induction, ..portfolio };
+        // A wrong measure takes all attempts, so each gets the brief ones first.
+        let portfolios = if portfolio.is_brief { &[brief][..] } else { &[brief, portfolio] };
+        for portfolio in portfolios.iter().filter(|_| is_induction) {
+            let mut measures = theorem.measures.iter().map(std::slice::from_ref);
+            if measures.any(|it| self.step(name, Rule::WellFounded, it, *portfolio).is_ok()) {
+                return;
+            }
+        }
+        if self.step(name, Rule::Deduction, &[], brief).is_ok() {
             return;
         }
         let types = self.usable(&self.outline.type_invariants);
@@ -264,6 +285,9 @@ impl Search<'_, '_> {
             let mut group = self.usable(group);
             group.retain(|formula| self.tried.insert((theorem.specification, formula.clone())));
             self.apply_to_subset(name, Rule::AuxiliaryInduction, group, portfolio);
+        }
+        for formula in self.usable(&theorem.implied) {
+            let _ = self.step(name, Rule::AuxiliaryDeduction, &[formula], portfolio);
         }
         let rule = if theorem.method == Method::Consequence { Rule::Deduction } else { Rule::Induction };
         if self.step(name, rule, &[], portfolio).is_ok() {

@@ -6,7 +6,7 @@ use kernel::certificate::{Rule, Step};
 use kernel::check::Checker;
 
 use crate::selection::law_attempts;
-use crate::symbols::{EQUATION, REPLAY};
+use crate::symbols::{CONTINUITY, EQUATION, REPLAY, SIGNATURE};
 
 /// Applies the steps that can be proved without the withheld assumptions, and returns them with their hints.
 pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BTreeSet<String>) -> Vec<Step> {
@@ -49,7 +49,7 @@ fn names(step: &Step) -> Vec<String> {
     let starts: &[&str] = match step.rule {
         Rule::Law => &["law "],
         Rule::Replay => &[REPLAY],
-        _ => &["signature of ", EQUATION],
+        _ => &[SIGNATURE, EQUATION, CONTINUITY],
     };
     starts.iter().map(|start| format!("{start}{}", step.subject)).collect()
 }

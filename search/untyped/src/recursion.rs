@@ -17,14 +17,16 @@ use crate::types::shape::{Type, Variant};
 pub(crate) fn propose(checker: &mut Checker<'_>, types: &Types, names: &Names) -> Vec<Step> {
     let mut steps = Vec::new();
     for (index, definition) in definitions(checker, types) {
-        let [is_fold, _] = [Rule::Sum, Rule::Replay].map(|rule| {
+        let mut is_fold = false;
+        for rule in [Rule::Sum, Rule::Replay] {
             let step = Step::new(definition.subject.split('#').next().unwrap_or_default(), rule, Vec::new());
-            let applies = checker.step(&step, &step.hints).is_ok();
-            if applies && !steps.contains(&step) {
-                steps.push(step);
+            if checker.step(&step, &step.hints).is_ok() {
+                is_fold |= rule == Rule::Sum;
+                if !steps.contains(&step) {
+                    steps.push(step);
+                }
             }
-            applies
-        });
+        }
 
         // The laws of a sum give it a type.
         if let Some((arguments, result)) = types.signatures.get(&index)
@@ -85,13 +87,15 @@ fn signature(
     };
     let mut premises: Vec<String> = typed.iter().filter_map(requirement).collect();
 
-    let (mut measures, mut result) = (Vec::new(), result.clone());
+    let mut measures = Vec::new();
+    let mut result = result.clone();
     if *is_function {
         // Two functions that use each other are merged into one operator.
         if body.op != Op::Function {
             return None;
         }
-        let (domain, (x, value)) = (body.args.first()?, kernel::open_fresh(body.args.get(1)?));
+        let domain = body.args.first()?;
+        let (x, value) = kernel::open_fresh(body.args.get(1)?);
         if domain.op == Op::Set(SetOp::Powerset) {
             premises.push(format!("IsFiniteSet({})", writer.bare(&domain.args[0])?));
         }
@@ -144,7 +148,8 @@ fn has_only_items_of(
     n_bound: usize,
 ) -> Option<String> {
     let items = items_of(of)?;
-    let (own, other) = (names.bound(n_bound + 1), names.bound(n_bound + 2));
+    let own = names.bound(n_bound + 1);
+    let other = names.bound(n_bound + 2);
     let is_set = |it: &Type| it.only_variant() == Some(&Variant::Set);
     let (range, item) = if is_set(of) {
         (value.to_owned(), own.clone())
@@ -166,7 +171,8 @@ fn has_only_items_of(
 
 /// A number that decreases from a parameter to its argument in a recursive call.
 fn measure(param: &Term, argument: &Term, body: &Term, writer: &mut Writer<'_>) -> Option<String> {
-    let (name, first) = (writer.operand(param)?, argument.args.first()?);
+    let name = writer.operand(param)?;
+    let first = argument.args.first()?;
     match argument.op {
         Op::If => measure(param, &argument.args[1], body, writer),
         Op::Function if kernel::last_index(first)?.subterms().contains(param) => Some(format!("Len({name})")),

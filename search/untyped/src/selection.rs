@@ -10,7 +10,8 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
 use crate::symbols::{
-    EQUATION, LISTING, PRODUCT, REPLAY, is_idle_product_law, is_law_of_order, symbols, variables,
+    CONTINUITY, EQUATION, LISTING, PARTS, PRODUCT, REPLAY, SIGNATURE, is_idle_product_law, is_law_of_order,
+    symbols, variables,
 };
 use crate::table::Reach;
 use crate::thresholds::is_intersection_law;
@@ -580,30 +581,25 @@ fn with_facts(
         !matches!(fact.role, Role::Premise | Role::ConditionalLemma)
             && !withheld.contains(&fact.name)
             && (hides_thresholds || !fact.name.starts_with("law "))
-            && (stage.is_guided || !fact.name.starts_with(EQUATION))
-            && !(is_folded && is_about_recursion(fact))
+            && (stage.is_guided || !(fact.name.starts_with(EQUATION) || fact.name.starts_with(CONTINUITY)))
+            && !fact.name.starts_with(PARTS)
+            && !(is_folded && describes_recursion(fact))
             && recursive.all(|it| mentioned.contains(it))
     };
     let mut facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
 
     // The laws of a replay say exactly what an item adds, and those of a sum only crowd them out.
     if stage.selection == Selection::Stated && !stage.is_guided {
-        let replays: Vec<&str> = facts.iter().filter_map(|it| it.name.strip_prefix(REPLAY)).collect();
-        facts.retain(|it| {
-            it.name.starts_with(REPLAY)
-                || !it.name.split_once(' ').is_some_and(|(_, it)| replays.contains(&it))
-        });
+        retain_laws(&mut facts, REPLAY);
     }
 
     // The first stage needs only the signature of a recursion that has one, and the assumptions about its own constants.
     let is_first = stage.selection == Selection::Types && stage.effort < Effort::Thorough;
-    let typed: Vec<&str> =
-        facts.iter().filter_map(|it| it.name.strip_prefix("signature of ")?.split('#').next()).collect();
-    facts.retain(|it| {
-        !(is_first && it.name.split_once(' ').is_some_and(|(_, subject)| typed.contains(&subject)))
-    });
+    if is_first {
+        retain_laws(&mut facts, SIGNATURE);
+    }
 
-    let laws = facts.iter().filter(|it| it.name.starts_with("signature of ") || it.name.starts_with("sum "));
+    let laws = facts.iter().filter(|it| it.name.starts_with(SIGNATURE) || it.name.starts_with("sum "));
     mentioned.extend(laws.flat_map(|it| BTreeSet::clone(&symbols(&it.formula))));
     facts.retain(|it| !is_first || it.role != Role::Constant || shares_name(&it.formula, &mentioned));
 
@@ -652,6 +648,15 @@ fn with_facts(
     }
 }
 
+/// For each recursion that has a law whose name starts in this way, leaves out its other laws.
+fn retain_laws(facts: &mut Vec<&Hypothesis>, start: &str) {
+    let subjects: Vec<&str> =
+        facts.iter().filter_map(|it| it.name.strip_prefix(start)?.split('#').next()).collect();
+    facts.retain(|it| {
+        it.name.starts_with(start) || !it.name.split_once(' ').is_some_and(|(_, it)| subjects.contains(&it))
+    });
+}
+
 /// The name of the recursion that a fact is the equation or a law of.
 fn subject_of_law(fact: &Hypothesis) -> Option<&str> {
     let subject =
@@ -660,9 +665,8 @@ fn subject_of_law(fact: &Hypothesis) -> Option<&str> {
 }
 
 /// Whether a fact says more of a recursion than its type.
-fn is_about_recursion(fact: &Hypothesis) -> bool {
-    !fact.name.starts_with("signature of ")
-        && symbols(&fact.formula).iter().any(|it| it.starts_with("recursive "))
+fn describes_recursion(fact: &Hypothesis) -> bool {
+    !fact.name.starts_with(SIGNATURE) && symbols(&fact.formula).iter().any(|it| it.starts_with("recursive "))
 }
 
 fn shares_name(formula: &Term, mentioned: &BTreeSet<String>) -> bool {

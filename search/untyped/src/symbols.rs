@@ -15,6 +15,9 @@ pub const LISTING: &str = "listing";
 /// The symbol of a set `{e : x \in S}`.
 pub const IMAGE: &str = "image";
 
+/// The symbol of an existential formula or a `CHOOSE` for whose witness the kernel has a law.
+pub const EXISTENCE: &str = "existence";
+
 /// The symbol of a product with the size of a set.
 const MULTIPLE_OF_SIZE: &str = "multiple of a size";
 
@@ -23,6 +26,15 @@ pub const PRODUCT: &str = "product ";
 
 /// The start of the name of a recursion's defining equation. That is a matching loop, which only a guided query survives.
 pub const EQUATION: &str = "equation of ";
+
+/// The start of the name of a recursion's postcondition.
+pub const SIGNATURE: &str = "signature of ";
+
+/// The start of the name of the induction by which a recursive predicate stays true. It is of use only with the equation.
+pub const CONTINUITY: &str = "continuity of ";
+
+/// The start of the name of the law that compares two sums with a third. It has an instance for any three calls.
+pub const PARTS: &str = "parts ";
 
 /// The start of the name of the laws of a recursion that updates an accumulator with each item of a sequence.
 pub const REPLAY: &str = "replay ";
@@ -34,7 +46,14 @@ thread_local! {
 
 /// The variables and constants that a formula mentions, and the operators that have axioms or lemmas.
 pub fn symbols(formula: &Term) -> Rc<BTreeSet<String>> {
-    let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
+    let names = || {
+        let parts = formula.subterms();
+        let mut names: BTreeSet<String> = parts.iter().filter_map(symbol_name).collect();
+        if parts.iter().any(may_need_witness) {
+            names.insert(EXISTENCE.to_owned());
+        }
+        Rc::new(names)
+    };
     SYMBOLS.with_borrow_mut(|known| Rc::clone(known.entry(formula.clone()).or_insert_with(names)))
 }
 
@@ -59,6 +78,16 @@ fn symbol_name(term: &Term) -> Option<String> {
         Op::Arithmetic("mod") if !matches!(term.args[1].op, Op::Int(_)) => "%".to_owned(),
         _ => return None,
     })
+}
+
+/// Whether a term asks for a set, a function, any number, or a member that it compares with all others.
+fn may_need_witness(term: &Term) -> bool {
+    let (Op::Exists | Op::Choose, [set, body]) = (&term.op, &term.args[..]) else { return false };
+    let compares =
+        |it: &Term| matches!(it.op, Op::Less | Op::LessEqual) && it.args.iter().all(|it| it.n_loose > 0);
+    let has_order = |it: &Term| it.op == Op::Forall && it.subterms().iter().any(compares);
+    matches!(set.op, Op::Set(SetOp::Powerset | SetOp::Functions | SetOp::Nat | SetOp::Int))
+        || (term.op == Op::Exists && body.subterms().iter().any(has_order))
 }
 
 /// Whether a formula only states membership, inclusion or finiteness, as a type invariant does.

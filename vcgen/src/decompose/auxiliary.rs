@@ -64,7 +64,8 @@ pub(super) fn plan_invariants(
     library.add_auxiliary(conjuncts.to_vec(), vec![Source::Obligation(whole)], &specification.key);
     let formulas = conjuncts.iter().map(|leaf| leaf.raw.clone()).collect();
     let conjuncts = proof.conjuncts.clone();
-    out.tree.generated_invariants.push(GeneratedInvariants { about, conjuncts, formulas, whole });
+    let invariants = GeneratedInvariants { about, conjuncts, formulas, whole, is_implied: false };
+    out.tree.generated_invariants.push(invariants);
 
     proof.obligations.push(whole);
     plan.alternatives.push(proof);
@@ -118,7 +119,8 @@ pub(super) fn add_conjectures(
     // A hypothesis is withdrawn only if one of its direct sources fails.
     let sources = all.into_iter().chain([whole]).map(Source::Obligation).collect();
     library.add_auxiliary(leaves, sources, &specification.key);
-    out.tree.generated_invariants.push(GeneratedInvariants { about: (index, 0), conjuncts, formulas, whole });
+    let invariants = GeneratedInvariants { about: (index, 0), conjuncts, formulas, whole, is_implied: true };
+    out.tree.generated_invariants.push(invariants);
 }
 
 /// Adds a trivially true obligation that depends on all the given ones.

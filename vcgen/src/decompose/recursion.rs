@@ -193,7 +193,12 @@ fn add_postconditions(
             sources: sources.clone(),
             tier: tier::NEAR,
         });
-        postconditions.push(Postcondition { name: conjecture.name, statement, sources });
+        postconditions.push(Postcondition {
+            name: conjecture.name,
+            statement,
+            formula: conjecture.formula,
+            sources,
+        });
     }
     postconditions
 }

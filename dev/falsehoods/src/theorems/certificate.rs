@@ -150,7 +150,7 @@ pub(super) fn forge(draft: &mut Draft, claim: &Claim) -> Certificate {
     if !claim.bounds.is_empty() {
         facts.extend(AXIOMS.split_whitespace().map(|name| format!("axiom {name}")));
         facts.extend(
-            ["sum", "order", "selection", "replay", "signature of", "equation of"]
+            ["sum", "order", "parts", "selection", "replay", "signature of", "equation of"]
                 .map(|law| format!("{law} {RECURSIVE}")),
         );
     }
@@ -176,6 +176,7 @@ fn hint(style: &mut Choices, facts: &[String]) -> String {
         "focus": style.one_in(4),
         "finiteness": style.one_in(2),
         "laws": style.one_in(2),
+        "existence": style.one_in(2),
         "names": style.one_in(4),
         "fold": style.one_in(2),
         "operands": style.one_in(2),

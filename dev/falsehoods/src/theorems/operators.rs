@@ -8,12 +8,16 @@ use super::term::Term;
 use super::value::Value;
 
 /// The definitions that the table uses. Each generated module has those that it mentions.
-pub(super) const DEFINITIONS: [&str; 5] = [
+pub(super) const DEFINITIONS: [&str; 9] = [
     "Greatest(set) == CHOOSE top \\in set : \\A other \\in set : other =< top",
     "Least(set) == CHOOSE low \\in set : \\A other \\in set : low =< other",
     "Items(map) == {map[key] : key \\in DOMAIN map}",
     "Zeros(map) == {key \\in DOMAIN map : map[key] = 0}",
     "Positives(list) == SelectSeq(list, LAMBDA item : item \\in Nat \\ {0})",
+    "HasPart(set, keys, kept) == \\E part \\in SUBSET set : \\A key \\in keys : key \\in part <=> key \\in kept",
+    "HasIdentity(keys, set) == \\E map \\in [keys -> set] : \\A key \\in keys : map[key] = key",
+    "HasFresh(set, limit) == \\E fresh \\in Nat : fresh \\notin set /\\ fresh < limit",
+    "HasTop(set, item) == \\E top \\in set : top = item /\\ \\A other \\in set : other =< top",
 ];
 
 /// The kinds of values. All members, items and fields are numbers.
@@ -136,6 +140,18 @@ pub(super) const OPERATORS: &[Operator] = &[
     }),
     operator(Boolean, "(<a> \\in [1..2 -> Nat])", &[Function], is_natural_pair),
     operator(Boolean, "(<a> \\in Nat \\X Nat)", &[Sequence], is_natural_pair),
+    operator(Boolean, "HasPart(<a>, <b>, <c>)", &[Set, Set, Set], |args| {
+        truth((args[1].set()? & args[2].set()?).is_subset(args[0].set()?))
+    }),
+    operator(Boolean, "HasIdentity(<a>, <b>)", &[Set, Set], |args| {
+        truth(args[0].set()?.is_subset(args[1].set()?))
+    }),
+    operator(Boolean, "HasFresh(<a>, <b>)", &[Set, Number], |args| {
+        truth(!Value::set_of(0..args[1].number()?).set()?.is_subset(args[0].set()?))
+    }),
+    operator(Boolean, "HasTop(<a>, <b>)", &[Set, Number], |args| {
+        truth(args[0].set()?.last() == Some(&args[1]))
+    }),
     operator(Boolean, "(<a> \\in [a : Nat, b : Nat])", &[Record], |args| truth(has_naturals(&args[0])?)),
 ];
 

@@ -82,7 +82,8 @@ impl Recursion {
         let part = |index, name: &str| {
             apply("<a>[<b>]", &[&Term::local(PARAMETER), &Term::number(index)]).spelled(name.to_owned())
         };
-        let (items, total) = (part(1, PARAMETER), part(2, ACCUMULATOR));
+        let items = part(1, PARAMETER);
+        let total = part(2, ACCUMULATOR);
         let piece = apply(draft.choices.pick(&["Head(<a>)", "Head(<a>)", "Len(<a>)"]), &[&items]);
         let difference = apply("(<a> - <b>)", &[&piece, &total]);
         let larger = apply("(<a> < <b>)", &[&total, &piece]).select(&piece, &total);

@@ -5,7 +5,7 @@ use indexmap::IndexMap;
 
 use super::join::updated;
 use super::traversal::Traversal;
-use super::{Branches, Laws, replace};
+use super::{Branches, Laws, any_call, replace};
 use crate::binding::{name_of, substitute};
 use crate::logic::{
     and, apply, arithmetic, binder, equal, forall, implies, int, is_sequence, range, same_number, unary,
@@ -75,9 +75,7 @@ pub(crate) fn replay_laws(call: &Term, params: &[Term], body: &Term) -> Option<S
     ]);
     let of_empty = implies(&and([is_sequence(items), same_number(&length, &int(0))]), equal(call, base));
 
-    let of_state = call.args.iter().filter(|term| matches!(term.op, Op::Variable(..)));
-    let any_state: IndexMap<Term, Term> =
-        of_state.map(|variable| (variable.clone(), Term::fresh("v"))).collect();
+    let any_state = any_call(&[], call);
     let law = |own: &[Term], parts: Vec<Term>| {
         let variables: Vec<Term> = params.iter().chain(own).chain(any_state.values()).cloned().collect();
         forall(&variables, substitute(&Term::new(Op::Trigger, parts), &any_state))

@@ -4,9 +4,10 @@
 use super::{SHARED_SIZE, Walk, variable};
 use crate::Result;
 use crate::binding::open;
-use crate::logic::{binder, implies, member, not, unary};
+use crate::logic::{and, binder, implies, member, not, unary};
 use crate::smt::definitions::{called_body, instances, is_threshold, membership};
 use crate::smt::folding::{Relation, by_parts};
+use crate::smt::laws;
 use crate::smt::offsets::shifted;
 use crate::smt::quantifiers::{forall, quantified};
 use crate::smt::tree::{Smt, TRIGGER};
@@ -105,6 +106,9 @@ impl Walk<'_> {
             Op::Label(_) => self.formula(&args[0], is_positive),
             Op::Trigger => self.triggered(&args[0], &args[1..], is_positive),
             Op::Forall => self.forall(&args[0], &|x| open(&args[1], x), is_positive),
+            Op::Exists if !is_positive && self.encoder.encoding.has_existence => {
+                self.denied(&args[0], &args[1])
+            }
             Op::Exists => self.forall(&args[0], &|x| not(&open(&args[1], x)), !is_positive),
             Op::Subset => self.subset(&args[0], &args[1], is_positive),
             Op::Equal if is_positive => Ok(Smt::builtin("=", self.values(args)?)),
@@ -120,6 +124,23 @@ impl Walk<'_> {
             Op::Call(_) => Ok(self.call(term)?.signed(is_positive)),
             _ => Err("a temporal formula is nested in a way that no rule covers".to_owned()),
         }
+    }
+
+    /// The negation of `\E x \in set : body`, with the laws that may give a witness.
+    ///
+    /// - Premises: there is no witness.
+    /// - Side conditions: none.
+    /// - Conclusion: the result.
+    /// - Soundness: [`laws::reason`] implies that there is one, and [`laws::extreme`] is true.
+    fn denied(&mut self, set: &Term, body: &Term) -> Result<Smt> {
+        let denial = self.forall(set, &|x| not(&open(body, x)), true)?;
+        let added =
+            laws::reason(set, body).map(|reason| not(&reason)).into_iter().chain(laws::extreme(set, body));
+        // The laws have existential formulas of their own, whose laws would never end.
+        self.encoder.encoding.has_existence = false;
+        let added = self.formula(&and(added), true);
+        self.encoder.encoding.has_existence = true;
+        Ok(Smt::and([denial, added?]))
     }
 
     /// A formula with the terms of its trigger, which have no logical meaning.

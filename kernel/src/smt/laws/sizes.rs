@@ -2,10 +2,10 @@
 
 use indexmap::IndexMap;
 
-use crate::binding::{open, substitute};
+use crate::binding::{open, open_fresh, substitute};
 use crate::logic::{
-    and, arithmetic, at_most, binder, cases, equal, implies, int, is_integer, member, or, triggered, truth,
-    unary,
+    and, apply, arithmetic, at_most, binder, cases, equal, implies, int, is_integer, make, member, or,
+    triggered, truth, unary,
 };
 use crate::smt::axioms::for_all_values;
 use crate::term::{Op, SetOp, Term};
@@ -72,33 +72,55 @@ pub(in crate::smt) fn size_on_demand(set: &Term, n_members: usize) -> Term {
     and([when_counted, when_tested])
 }
 
-/// Compares a filter `A` that mentions `[f EXCEPT ![k] = v]` with the same filter `B` of `f`.
+/// Compares a filter `A` that mentions `[f EXCEPT ![k] = v]` with the same filter `B` of `f`, for each
+/// [member that may change](changed_members).
 ///
 /// - Premises: `A` is finite, which the caller must ensure; `B` is finite; and they agree on all members but
-///   `k`.
+///   that one.
 /// - Side conditions:
 ///   1. The update mentions no variable that is bound in the filter.
-/// - Conclusion: their sizes are equal if both or neither contain `k`; otherwise the one with `k` is larger
+/// - Conclusion: their sizes are equal if both or neither contain it; otherwise the one with it is larger
 ///   by one.
-/// - Soundness: this holds of any two finite sets and any `k`, so the update only suggests `B` and `k`.
+/// - Soundness: this holds of any two finite sets and any value, so the update only suggests `B` and the member.
 fn change_at_key(filter: &Term, named: &Term) -> Option<Term> {
     // Side condition 1 lets the key leave the filter.
     let update =
         filter.args[1].subterms().into_iter().find(|term| term.op == Op::Except && term.n_loose == 0)?;
-    let function = update.args[0].clone();
-    let key = update.args[1].clone();
-    let before = &substitute(filter, &IndexMap::from([(update, function)]));
+    let before = &substitute(filter, &IndexMap::from([(update.clone(), update.args[0].clone())]));
 
-    let agree = and([
-        is_finite(before),
-        is_within_but_for(before, filter, &key),
-        is_within_but_for(filter, before, &key),
-    ]);
-    let was_member = member(&key, before);
-    let is_same = equal(&size(named), &size(before));
-    let if_member = cases(&was_member, is_same.clone(), is_one_larger(named, before));
-    let otherwise = cases(&was_member, is_one_larger(before, named), is_same);
-    Some(implies(&agree, cases(&member(&key, filter), if_member, otherwise)))
+    let change = |key: &Term| {
+        let agree = and([
+            is_finite(before),
+            is_within_but_for(before, filter, key),
+            is_within_but_for(filter, before, key),
+        ]);
+        let was_member = member(key, before);
+        let is_same = equal(&size(named), &size(before));
+        let if_member = cases(&was_member, is_same.clone(), is_one_larger(named, before));
+        let otherwise = cases(&was_member, is_one_larger(before, named), is_same);
+        implies(&agree, cases(&member(key, filter), if_member, otherwise))
+    };
+    Some(and(changed_members(filter, &update).iter().map(change)))
+}
+
+/// The members that `[f EXCEPT ![k] = v]` may add to a filter or take from it. That is `k`, unless the filter is of pairs and
+/// applies the function to one component. Then it is `k` paired with the old or the new value.
+fn changed_members(filter: &Term, update: &Term) -> Vec<Term> {
+    let (function, key, value) = (&update.args[0], &update.args[1], &update.args[2]);
+    let (pair, test) = open_fresh(&filter.args[1]);
+    let is_argument = |field: &Term| test.subterms().contains(&apply(update, &apply(&pair, field)));
+    if let Op::Set(SetOp::Records(fields)) = &filter.args[0].op
+        && fields.len() == 2
+        && let Some(position) = fields.iter().position(is_argument)
+    {
+        let paired = |other: Term| {
+            let mut components = vec![other];
+            components.insert(position, key.clone());
+            make(Op::Record(fields.clone()), components)
+        };
+        return vec![paired(apply(function, key)), paired(value.clone())];
+    }
+    vec![key.clone()]
 }
 
 /// `\A x \in part : x = key \/ x \in whole`

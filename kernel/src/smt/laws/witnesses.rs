@@ -1,4 +1,4 @@
-//! The laws that say when a `CHOOSE` has a witness.
+//! The laws that say when a `CHOOSE` has a witness, and when a set has a greatest or a least member.
 
 use indexmap::IndexMap;
 
@@ -46,6 +46,22 @@ pub(in crate::smt) fn has_extreme(choice: &Term) -> Option<Term> {
     });
     let reasons = [make(Op::Exists, choice.args.clone()), and([has_best, best_suffices])];
     Some(or(reasons.into_iter().chain(has_greatest)))
+}
+
+/// For `\E x \in set : body`, where the body compares a key of `x` with others, a true formula that says when some member has
+/// the greatest or the least key.
+///
+/// - Premises: the set is not empty, and its keys are integers that are finitely many or bounded.
+/// - Side conditions:
+///   1. The quantifier is bounded by a set.
+/// - Conclusion: the key of some member is a bound.
+/// - Soundness: as for [`has_extreme`].
+pub(in crate::smt) fn extreme(set: &Term, body: &Term) -> Option<Term> {
+    let (x, condition) = open_fresh(body);
+    // Side condition 1 is checked here.
+    let order = guess_order(&condition, &x, true).filter(|_| set.op != Op::Anything)?;
+    let members = Candidates { set, x, test: truth(true), order };
+    Some(implies(&members.has_best(), binder(Op::Exists, set, |best| members.is_bound(&members.key(best)))))
 }
 
 /// For `CHOOSE x \in S : \A y \in S : R(x, y)`, a formula that implies that it has a witness. `R` may be any order, such
@@ -173,7 +189,7 @@ fn is_key(side: &Term, other: &Term, x: &Term) -> bool {
 }
 
 /// Whether `x` occurs in a term.
-fn mentions(term: &Term, x: &Term) -> bool {
+pub(super) fn mentions(term: &Term, x: &Term) -> bool {
     term.subterms().contains(x)
 }
 

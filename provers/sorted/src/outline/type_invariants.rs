@@ -16,7 +16,8 @@ pub fn type_invariants(module: &Module) -> Vec<String> {
         .collect()
 }
 
-fn has_sort(module: &Module, value: &str, sort: &Sort, depth: usize) -> Option<String> {
+/// The formula that a value has a sort, unless every value has it. `depth` is the number of quantifiers around it.
+pub(super) fn has_sort(module: &Module, value: &str, sort: &Sort, depth: usize) -> Option<String> {
     if depth > MAX_DEPTH || module.sorts.is_union(sort) {
         return None;
     }

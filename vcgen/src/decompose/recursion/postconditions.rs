@@ -21,7 +21,9 @@ use crate::program::{Equation, Program};
 pub struct Postcondition {
     pub(crate) name: &'static str,
     /// The property for all arguments.
-    pub statement: Expr,
+    pub(crate) statement: Expr,
+    /// The property in terms of the last equation: its variables, and its left side.
+    pub formula: Expr,
     /// The obligations of its proof.
     pub sources: Vec<Source>,
 }
@@ -29,7 +31,7 @@ pub struct Postcondition {
 /// A formula about the arguments and the result, which is the left side of the defining equation.
 pub(super) struct Conjecture {
     pub(super) name: &'static str,
-    formula: Expr,
+    pub(super) formula: Expr,
 }
 
 impl Conjecture {

@@ -1,0 +1,154 @@
+//! The tactics of the portfolio: each is a preset for the settings of an [`Attempt`], and for the laws that it has.
+
+use kernel::certificate::{Attempt, Extensionality, Triggers};
+use kernel::term::Term;
+use kernel::{GoalView, Role};
+use untyped::symbols::{CONTINUITY, EXISTENCE, IMAGE, PARTS, is_law_of_order, symbols};
+
+use crate::selection::is_about_recursion;
+
+/// A preset for the settings of an [`Attempt`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tactic {
+    Plain,
+    /// Like `Plain`, without the laws that compare any two sizes, or any two sums that have a law of updates, and
+    /// without the items of selections.
+    Counting,
+    /// Like `Members`, after simplification, as in the kernel's own search.
+    Simplified,
+    /// Like `Plain`, without the equations and laws of recursive definitions, so that only lemmas describe them.
+    Opaque,
+    /// Like `Plain`, with the memberships in constructed sets as triggers, and a member in which unequal sets differ.
+    Sets,
+    Members,
+    Integers,
+    Guards,
+    Unfolded,
+    Extensional,
+    Pairs,
+    Successors,
+    Models,
+    /// Like `Guards`, with the instances that models select, and the induction by which a recursive predicate stays true.
+    Guided,
+    /// Like `Members`, with names for the existential formulas about the state.
+    Folded,
+    /// Like `Members`, and the known members of a set are counted one by one, in place of the laws that compare two sizes.
+    Listing,
+    /// For an induction on the size of a set: like `Members`, and a size has only the law for one member less.
+    Descent,
+    /// For a goal about sizes: like `Guards`, and the sets without one member are compared with the others.
+    Complements,
+    /// For a selection: guided after simplification, with the laws of its items in place of those of its length.
+    Items,
+    /// For sums in one state: only the law that compares two with a third.
+    Parts,
+    /// For a witness that is no term of the query: like `Members`, with the laws that give one.
+    Existence,
+    /// The same, guided.
+    GuidedExistence,
+}
+
+impl Tactic {
+    /// The attempt at a goal with some of the selected hypotheses; `None` if the tactic is for another kind of goal.
+    pub(crate) fn attempt(self, goal: &GoalView<'_>, selected: &[String]) -> Option<Attempt> {
+        let mentions = |names: &[&str]| {
+            formulas(goal, selected).any(|it| names.iter().any(|name| symbols(it).contains(*name)))
+        };
+        let has_law = |start: &str| selected.iter().any(|it| it.starts_with(start));
+        let plain = Attempt {
+            using: selected.iter().filter(|it| self.uses(it, goal)).cloned().collect(),
+            finiteness: mentions(&["IsFinite", "Cardinality"]),
+            laws: mentions(&["Choose", "%"]),
+            ..Attempt::default()
+        };
+        let with = |triggers| Attempt { triggers, ..plain.clone() };
+        let guided =
+            || Attempt { guided: true, ends: true, unfold: true, operands: true, ..with(Triggers::Bounds) };
+
+        Some(match self {
+            Self::Plain => Attempt { injections: mentions(&["Cardinality"]) && mentions(&[IMAGE]), ..plain },
+            Self::Counting | Self::Opaque => plain,
+            Self::Simplified => Attempt { simplify: true, ..with(Triggers::Members) },
+            Self::Sets => Attempt { sets: true, extensionality: Extensionality::Equations, ..plain },
+            Self::Members | Self::Listing => with(Triggers::Members),
+            Self::Integers => with(Triggers::Integers),
+            Self::Guards => Attempt { laws: false, ..with(Triggers::Bounds) },
+            Self::Unfolded => Attempt { unfold: true, ..with(Triggers::Bounds) },
+            Self::Extensional => {
+                Attempt { extensionality: Extensionality::Equations, ..with(Triggers::Members) }
+            }
+            Self::Pairs => Attempt { extensionality: Extensionality::Pairs, ..with(Triggers::Members) },
+            Self::Successors => Attempt { successors: true, ..plain },
+            Self::Models => Attempt { mbqi: true, ..plain },
+            Self::Guided => guided(),
+            Self::Folded => Attempt { fold: true, unfold: true, operands: true, ..with(Triggers::Members) },
+            Self::Descent if descends(goal) => Attempt { unfold: true, ..with(Triggers::Members) },
+            Self::Complements if symbols(goal.formula).contains("Cardinality") => with(Triggers::Bounds),
+            Self::Items if has_law("selection ") => Attempt {
+                simplify: true,
+                finiteness: false,
+                laws: false,
+                triggers: Triggers::Members,
+                ..guided()
+            },
+            Self::Parts if has_law(PARTS) && goal.path[0] != "step" => plain,
+            Self::Existence if mentions(&[EXISTENCE]) => {
+                Attempt { existence: true, unfold: true, ..with(Triggers::Members) }
+            }
+            Self::GuidedExistence if mentions(&[EXISTENCE]) => {
+                Attempt { existence: true, ends: false, ..guided() }
+            }
+            Self::Descent
+            | Self::Complements
+            | Self::Items
+            | Self::Parts
+            | Self::Existence
+            | Self::GuidedExistence => return None,
+        })
+    }
+
+    /// Whether it keeps a selected hypothesis or axiom.
+    fn uses(self, name: &str, goal: &GoalView<'_>) -> bool {
+        let is_of_sum = ["sum ", "update ", "order "].iter().any(|start| name.starts_with(start));
+        match (self, name.strip_prefix("axiom ")) {
+            (Self::Descent, Some(axiom)) => ["Size", "Removal"].contains(&axiom),
+            (Self::Complements, Some(axiom)) => {
+                ["Size", "Removal", "SubsetSize", "AtMostOne"].contains(&axiom)
+            }
+            (Self::Parts, Some(_)) => false,
+            (_, Some("Removal")) => self == Self::Listing,
+            // It compares any two sizes, and so takes the place of the other laws that do.
+            (_, Some("TailSize")) => self == Self::Counting,
+            _ if name.starts_with(PARTS) => self == Self::Parts,
+            _ if name.starts_with(CONTINUITY) => self == Self::Guided,
+            (Self::Items | Self::Parts, _) => !is_of_sum,
+            (Self::Opaque, _) => {
+                !is_law_of_order(name)
+                    && !goal.hypotheses.iter().any(|it| it.name == name && is_about_recursion(it))
+            }
+            (Self::Counting | Self::Listing, axiom) => {
+                let relates_members = matches!(axiom, Some("Pigeonhole" | "OneMore" | "SubsetSize"))
+                    || name.starts_with("selection ");
+                let has_cheaper_law = name.strip_prefix("sum ").is_some_and(|sum| {
+                    goal.hypotheses.iter().any(|it| it.name.strip_prefix("update ") == Some(sum))
+                });
+                !(relates_members || has_cheaper_law)
+            }
+            _ => true,
+        }
+    }
+}
+
+/// The goal, its premises, and the selected hypotheses other than axioms.
+fn formulas<'g>(goal: &'g GoalView<'_>, selected: &[String]) -> impl Iterator<Item = &'g Term> {
+    let used = goal
+        .hypotheses
+        .iter()
+        .filter(|it| it.role == Role::Premise || (it.role != Role::Axiom && selected.contains(&it.name)));
+    used.map(|it| &it.formula).chain([goal.formula])
+}
+
+/// Whether a goal has an induction hypothesis about sizes.
+fn descends(goal: &GoalView<'_>) -> bool {
+    goal.hypotheses.iter().any(|it| it.name == "hypothesis" && symbols(&it.formula).contains("Cardinality"))
+}
