@@ -6,13 +6,13 @@ use crate::program::{
     SOUND, assert_output, command_in, empty_folder, fresh_command, module, project, run, run_in,
 };
 
-/// Both lemmas are proved, but the kernel confirms only `Plain`.
+/// Both lemmas are proved, but the kernel confirms only `Plain`: it has no rule for a lexicographic measure.
 pub(crate) const HALF_CONFIRMED: &str = "---- MODULE Example ----
-EXTENDS Integers, Sequences
+EXTENDS Integers
 LEMMA Plain == 1 < 2
-RECURSIVE Scale(_, _)
-Scale(s, n) == IF s = <<>> THEN n ELSE Scale(Tail(s), n * Head(s))
-LEMMA Hard == \\A s \\in Seq(Nat) : Scale(s, 0) >= 0
+RECURSIVE Down(_, _)
+Down(m, n) == IF m =< 0 THEN 0 ELSE IF n =< 0 THEN Down(m - 1, m) ELSE Down(m, n - 1)
+LEMMA Hard == Down(1, 0) = 0
 ====
 ";
 
@@ -213,7 +213,7 @@ fn a_predicate_that_is_an_invariant_and_a_property_is_one_theorem() {
 
 #[test]
 fn a_written_proof_is_confirmed_only_with_the_theorems_that_it_cites() {
-    let corollary = "LEMMA Corollary == Scale(<<>>, 0) >= 0 \\/ <<>> \\notin Seq(Nat)\n<1> QED BY Hard\n====";
+    let corollary = "LEMMA Corollary == Down(1, 0) >= 0\n<1> QED BY Hard\n====";
     let folder = project("corollary", &[("Example.tla", &HALF_CONFIRMED.replace("====", corollary))]);
     let text =
         assert_output(&mut command_in(&folder, "Example.tla --require-steps"), 3, "Hard: not confirmed");
