@@ -12,7 +12,7 @@ EXTENDS Integers
 LEMMA Plain == 1 < 2
 RECURSIVE Down(_, _)
 Down(m, n) == IF m =< 0 THEN 0 ELSE IF n =< 0 THEN Down(m - 1, m) ELSE Down(m, n - 1)
-LEMMA Hard == Down(1, 0) = 0
+LEMMA Hard == Down(1, 0) = 0 /\\ Down(0, 1) = 0 /\\ Down(1, 1) = 0
 ====
 ";
 

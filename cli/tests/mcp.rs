@@ -6,7 +6,7 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 
 use serde_json::{Value, json};
 
-use crate::program::{WEAK, command, project, python_with, root};
+use crate::program::{COUNTER, WEAK, command, project, python_with, root};
 use crate::schema::Schema;
 
 /// A model whose search does not end.
@@ -214,4 +214,16 @@ Few == disk[1] < 40
     assert!(proof.contains("false-step") && proof.contains("Step.tla:4"), "{proof}");
     assert!(refusal.contains("at most 256 KB"), "{refusal}");
     assert!(result.len() < 32_000 && result.contains("left out") && result.contains("VIOLATED"), "{result}");
+}
+
+#[test]
+fn try_returns_the_rows_of_its_table() {
+    let mut server = Server::start(&project("rows", &[("Example.tla", COUNTER)]));
+    let result = server.call("try", &json!({ "file": "Example.tla" }));
+    let rows = result["table"].as_array().expect("rows");
+    assert!(result["exit_code"] == 0 && !rows.is_empty(), "{result}");
+    assert!(
+        rows.iter().all(|row| row["n_proved"].as_u64() > Some(0) && row["open"] == json!([])),
+        "{result}"
+    );
 }

@@ -186,3 +186,70 @@ fn a_forged_file_proves_nothing() {
     // A proof may not use an assumption that comes after its theorem.
     assert_eq!(with_forged_file(COUNTER, &[], &[], &[], &["Late"]), 3);
 }
+
+#[test]
+fn the_json_report_has_the_cells_of_the_file() {
+    let folder = proved_tickets("cells");
+    let (code, text) = run_in(&folder, &["try", "Tickets", "--format", "json"]);
+    assert_eq!(code, 0, "{text}");
+    let report: Value = serde_json::from_str(&text).expect("JSON");
+    let rows = report["table"].as_array().expect("rows");
+    let cells = |row: &Value| row["cells"].as_array().expect("cells").clone();
+    assert!(rows.iter().flat_map(cells).all(|cell| cell["status"] == "proved"), "{text}");
+
+    let row = rows.iter().find(|row| row["conjunct"] == "Exclusive").expect("a row for the property");
+    let cell = cells(row).into_iter().find(|cell| cell["branch"] == "Enter").expect("a cell for the action");
+    assert!(cell["uses"].as_array().expect("names").contains(&json!("Conjunct3")), "{cell}");
+    assert!(rows.iter().any(|row| row["is_inferred"] == true), "{text}");
+}
+
+/// A lock whose holder passes through some phases, with its conjuncts. The bits of `variant` choose the phases, the further
+/// variables, and whether the lock is broken.
+fn generated_lock(variant: u32) -> [String; 2] {
+    let has = |bit: u32| variant >> bit & 1 == 1;
+    let last = 1 + variant % 3;
+    let (history, recorded, kept) = match variant / 3 % 3 {
+        0 => ("0", "history + 1", r"history \in Nat /\ (owner # {} => history > 0)"),
+        1 => ("{}", r"history \cup {p}", r"owner \subseteq history"),
+        _ => ("<<>>", "Append(history, p)", r"history \in Seq(Proc) /\ (owner # {} => history # <<>>)"),
+    };
+    let guard = if has(4) && has(5) { "TRUE" } else { "owner = {}" };
+    let leaves = if has(6) { "pc[p] > 0".to_owned() } else { format!("pc[p] = {last}") };
+    let module = format!(
+        r"---- MODULE Lock ----
+EXTENDS Integers, Sequences
+CONSTANT Proc
+VARIABLES pc, owner, history
+Init == pc = [p \in Proc |-> 0] /\ owner = {{}} /\ history = {history}
+Take(p) == pc[p] = 0 /\ {guard} /\ pc' = [pc EXCEPT ![p] = 1] /\ owner' = {{p}} /\ history' = {recorded}
+Work(p) == pc[p] \in 1..({last} - 1) /\ pc' = [pc EXCEPT ![p] = @ + 1] /\ UNCHANGED <<owner, history>>
+Drop(p) == {leaves} /\ pc' = [pc EXCEPT ![p] = 0] /\ owner' = {{}} /\ UNCHANGED history
+Next == \E p \in Proc : Take(p) \/ {work}Drop(p)
+Alone == \A p, q \in Proc : pc[p] > 0 /\ pc[q] > 0 => p = q
+====",
+        work = if last > 1 { r"Work(p) \/ " } else { "" }
+    );
+    let conjuncts = [r"pc \in [Proc -> Nat]", r"\A p \in Proc : pc[p] > 0 => owner = {p}", kept];
+    [module, conjuncts.join("\n")]
+}
+
+#[test]
+fn whatever_try_writes_is_proved_in_a_copy_of_the_folder() {
+    const CONFIG: &str = "INIT Init\nNEXT Next\nCONSTANT Proc = {p1, p2}\nINVARIANT Alone\n";
+    let mut outcomes = [0, 0];
+    for variant in (0..128).step_by(14) {
+        let [module, conjuncts] = generated_lock(variant);
+        let files = [("Lock.tla", module.as_str()), ("Lock.cfg", CONFIG), ("all", &conjuncts)];
+        let folder = project(&format!("generated-{variant}"), &files);
+        let (code, text) = run_in(&folder, &["try", "Lock", "--from", "all", "--write", "--search", "2"]);
+        assert_eq!(code == 0, !module.contains(r"/\ TRUE"), "{module}\n{text}");
+        outcomes[usize::from(code == 0)] += 1;
+        if code == 0 {
+            let texts = ["Lock.tla", "Lock.cfg", "Lock.paxproof"].map(|file| (file, read(&folder, file)));
+            let files = texts.each_ref().map(|(file, text)| (*file, text.as_str()));
+            let copy = project(&format!("generated-{variant}-copy"), &files);
+            assert_output(&mut command_in(&copy, "Lock --search 0"), 0, "\nPROVED");
+        }
+    }
+    assert!(outcomes.iter().all(|count| *count >= 2), "{outcomes:?}");
+}

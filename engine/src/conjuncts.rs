@@ -25,6 +25,7 @@ use project::load::LoadedModule;
 use sorted_prover::answers::{Answer, Judged, Judging, Obstacle, Origin, PASS, Support};
 use sorted_prover::decomposed::{PLAIN, TRAILS};
 use sorted_prover::solving::Solving;
+pub use untyped::table::{Cell, Row, Status};
 use verdict::exit::ExitStatus;
 use verdict::theorem::TheoremStatus;
 use verdict::wording::listed;
@@ -47,6 +48,11 @@ impl Judgment {
     /// The text that saves the new conjuncts that are not false in the module; empty if there are none.
     pub fn new_definitions(&self) -> String {
         self.given.saving_text(&|name| self.judged.iter().any(|it| it.name == name && !it.answer.is_false()))
+    }
+
+    /// The rows of its tables. A formula with a counterexample has none, unless a table has found that.
+    pub fn rows(&self) -> impl Iterator<Item = &Row> {
+        self.run.ledger.tables().flat_map(|it| &it.table.rows)
     }
 
     /// How the search has ended: with success if everything has a proof, and with a refutation only for the configured

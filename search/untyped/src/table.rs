@@ -5,6 +5,7 @@
 
 mod kept;
 mod open_cells;
+mod rows;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +15,7 @@ use kernel::certificate::{Attempt, ModuleProof};
 use kernel::{CaseKind, GoalId, Solver as _, goal_name};
 
 pub use self::open_cells::{ID_PREFIX, OpenCell};
+pub use self::rows::{Cell, Row, Status};
 use crate::Request;
 use crate::outcome::{self, Outcome};
 use crate::proposals::Class;
@@ -74,6 +76,8 @@ pub struct Table {
     pub open: Vec<OpenCell>,
     /// The texts of the invariants that a lemma about an open cell may assume.
     pub invariants: Vec<String>,
+    /// All cells, for reports.
+    pub rows: Vec<Row>,
 }
 
 /// A table while it is filled.
@@ -138,7 +142,7 @@ pub(crate) fn fill(
     if has_repeated_all && !theorems.is_empty() {
         let (open, invariants) = open_cells::describe(&mut filler, request, theorems);
         let [attempts, cores] = kept::certificates(&mut filler, request, theorems, result);
-        result.table = Some(Table { attempts, cores, open, invariants });
+        result.table = Some(Table { attempts, cores, open, invariants, rows: rows::rows(&mut filler) });
     }
 }
 

@@ -1,6 +1,7 @@
 //! The report of `paxprove try`: an answer for each property and conjunct, with its evidence.
 
 pub mod open_steps;
+mod table;
 
 use anyhow::Result;
 use audit::run::Run;
@@ -24,6 +25,7 @@ use verdict::conclusion::{Clause, Conclusion};
 use verdict::exit::ExitStatus;
 use verdict::wording::{counted, cut, listed};
 
+use self::table::TableRow;
 use crate::counterexample::brief::{step_lines, trace_lines};
 use crate::{Request, module_diagnostics};
 
@@ -45,6 +47,8 @@ pub struct Report<'a> {
     answers: Vec<Explained<'a>>,
     /// The steps of the induction that have neither a proof nor a counterexample, if no formula has one.
     open_steps: Vec<ListedStep>,
+    /// The table of the induction, with a row for each conjunct that no counterexample has settled before.
+    table: Vec<TableRow<'a>>,
     /// The assumptions that the proofs need, and that the module does not state.
     implicit_assumptions: Vec<AssumedSort<'a>>,
     /// The backup of the module, if `--write` has changed it.
@@ -237,6 +241,7 @@ impl AnswersSoFar {
             errors: Vec::new(),
             answers: Vec::new(),
             open_steps: Vec::new(),
+            table: Vec::new(),
             implicit_assumptions: Vec::new(),
             backup: None,
             proof_file: None,
@@ -335,6 +340,7 @@ pub fn render_json(
         errors: errors.map(|it| format_diagnostic(&run.problem.sources, it)).collect(),
         answers: judged.iter().map(|it| Explained::of(run, it)).collect(),
         open_steps: judgment.open_steps().into_iter().map(listed_step).collect(),
+        table: table::rows(judgment),
         implicit_assumptions: verdict.proof.iter().flat_map(|it| &it.implicit).map(Into::into).collect(),
         backup,
         proof_file,

@@ -8,7 +8,7 @@ use std::io::{self, Write as _};
 use audit::run::Run;
 use describe::conjuncts::Explained;
 use describe::explanation::Explanation;
-use engine::conjuncts::Judgment;
+use engine::conjuncts::{Judgment, Row, Status};
 use lang::diag::Diagnostic;
 use lang::source::SourceMap;
 use schemars::JsonSchema;
@@ -33,9 +33,11 @@ pub(crate) struct Details {
     verdict: Option<String>,
     /// The theorems, the conjuncts or the obligation; those that are not proved come first.
     formulas: Vec<Formula>,
+    /// For `try`, the table of the induction, with a row for each conjunct; those that are not complete come first.
+    table: Vec<TableRow>,
     /// The errors, warnings and notes that have a source location; errors come first.
     diagnostics: Vec<Message>,
-    /// The number of formulas and diagnostics that did not fit.
+    /// The number of formulas, rows and diagnostics that did not fit.
     left_out: usize,
 }
 
@@ -47,6 +49,17 @@ struct Formula {
     reason: Option<String>,
     /// The id of an open obligation, for `explain`.
     obligation: Option<String>,
+}
+
+#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+struct TableRow {
+    conjunct: String,
+    /// The number of its proved cells. There is one cell for `Init` and for each branch, unless it is `implied`.
+    n_proved: usize,
+    /// The branches of its open cells. The id of each is `open.BRANCH.CONJUNCT`.
+    open: Vec<String>,
+    /// The branches with a sampled step that violates it.
+    violated: Vec<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize, JsonSchema)]
@@ -73,7 +86,10 @@ impl Details {
 
         details.formulas.sort_by_key(|it| it.status == "proved");
         details.diagnostics.sort_by_key(|it| it.severity != "error");
-        details.left_out += truncate(&mut details.formulas) + truncate(&mut details.diagnostics);
+        details.table.sort_by_key(|it| it.open.is_empty() && it.violated.is_empty());
+        details.left_out += truncate(&mut details.formulas)
+            + truncate(&mut details.table)
+            + truncate(&mut details.diagnostics);
 
         // If the server is gone, no one needs them.
         let _ = writeln!(io::stderr(), "{PREFIX}{}", serde_json::to_string(&details).ok()?);
@@ -119,7 +135,8 @@ impl Details {
 
         let found = [run.problem.diagnostics.clone(), describe::conjuncts::errors_of_proof(verdict)].concat();
         let found: Vec<Diagnostic> = found.iter().map(|it| unnamed.describe_diagnostic(it)).collect();
-        Self { formulas: formulas.collect(), ..Self::of_diagnostics(&run.problem.sources, &found) }
+        let table = judgment.rows().filter(|it| !it.is_inferred).map(TableRow::new).collect();
+        Self { formulas: formulas.collect(), table, ..Self::of_diagnostics(&run.problem.sources, &found) }
             .with_verdict(&unnamed.describe(&describe::conjuncts::summary(judgment, verdict)))
     }
 
@@ -150,6 +167,24 @@ impl Formula {
     fn new(name: String, status: &str, reason: Option<String>) -> Self {
         let reason = reason.map(|it| cut(&it, MAX_TEXT_CHARS));
         Self { name, status: status.to_owned(), reason, obligation: None }
+    }
+}
+
+impl TableRow {
+    fn new(row: &Row) -> Self {
+        let with = |status| -> Vec<String> {
+            row.cells
+                .iter()
+                .filter(|(_, cell)| cell.status == status)
+                .map(|(branch, _)| branch.clone())
+                .collect()
+        };
+        Self {
+            conjunct: row.conjunct.clone(),
+            n_proved: with(Status::Proved).len(),
+            open: with(Status::Open),
+            violated: with(Status::False),
+        }
     }
 }
 

@@ -37,13 +37,17 @@ pub struct OpenCell {
 }
 
 /// The id of the cell with this path. The parts into which a conjunct is split share it.
-pub(super) fn id([kind, branch, conjunct]: &[String; 3]) -> String {
-    let action = match branch.as_str() {
+pub(super) fn id(path: &[String; 3]) -> String {
+    format!("{ID_PREFIX}{}.{}", action(path), path[2].split('#').next().unwrap_or_default())
+}
+
+/// The name of the branch of the cell with this path.
+pub(super) fn action([kind, branch, _]: &[String; 3]) -> &str {
+    match branch.as_str() {
         "" if kind == "init" => "Init",
         "" => "Next",
         branch => branch,
-    };
-    format!("{ID_PREFIX}{action}.{}", conjunct.split('#').next().unwrap_or_default())
+    }
 }
 
 /// The open cells of the stated conjuncts, and the texts of those conjuncts and of the proposed types that are proved.
