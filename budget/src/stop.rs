@@ -19,6 +19,7 @@ pub struct Stop {
     n_shortages: Arc<AtomicU64>,
     is_short_of_memory: Arc<AtomicBool>,
     closing: Option<Instant>,
+    has_closed: Arc<AtomicBool>,
 }
 
 /// The reason for a cancellation.
@@ -40,9 +41,16 @@ impl Stop {
         Self { closing, ..Self::default() }
     }
 
-    /// Whether little time is left, so that the work should finish what it has instead of searching for more.
-    pub fn is_closing(&self) -> bool {
-        self.closing.is_some_and(|moment| Instant::now() >= moment)
+    /// Whether little time is left. If so, the caller gives up its search, to finish what it has.
+    pub fn close_if_due(&self) -> bool {
+        let is_due = self.closing.is_some_and(|moment| Instant::now() >= moment);
+        self.has_closed.fetch_or(is_due, Ordering::Relaxed);
+        is_due
+    }
+
+    /// Whether the work or a task of it has been given up, so that another run may get further.
+    pub fn has_cut_work(&self) -> bool {
+        self.is_set() || self.n_shortages() > 0 || self.has_closed.load(Ordering::Relaxed)
     }
 
     /// Cancels the work.

@@ -127,14 +127,14 @@ impl Supervisor {
             stop.set(reason);
         }
         let mut at = self.at();
-        at.has_stopped_file |= at.stop.replace(stop.clone()).is_some_and(|previous| has_cut_work(&previous));
+        at.has_stopped_file |= at.stop.replace(stop.clone()).is_some_and(|previous| previous.has_cut_work());
         stop
     }
 
     /// Whether an interrupt or a limit has stopped any work.
     pub fn has_stopped(&self) -> bool {
         let at = self.at();
-        self.stop.is_set() || at.has_stopped_file || at.stop.as_ref().is_some_and(has_cut_work)
+        self.stop.is_set() || at.has_stopped_file || at.stop.as_ref().is_some_and(Stop::has_cut_work)
     }
 
     /// Runs `work`. If the command is abandoned meanwhile, `report` gives its output instead.
@@ -224,11 +224,6 @@ impl Supervisor {
             }
         }
     }
-}
-
-/// Whether a flag has stopped the work, or a task of it.
-fn has_cut_work(stop: &Stop) -> bool {
-    stop.is_set() || stop.n_shortages() > 0
 }
 
 impl CurrentWork {

@@ -80,7 +80,7 @@ impl Account {
 
     /// Whether the kernel's time has come.
     pub(crate) fn is_closing(&self, caller: &Stop) -> bool {
-        self.has_unconfirmed.get() && caller.is_closing()
+        self.has_unconfirmed.get() && caller.close_if_due()
     }
 
     /// Runs a step with a flag that is set by the caller's, by the watchdog, by a shortage of memory, or for the kernel.
@@ -95,7 +95,7 @@ impl Account {
         let n_shortages = caller.n_shortages();
         let may_close = charge != Charge::Nothing && self.has_unconfirmed.get();
         let cancellation = || {
-            if may_close && caller.is_closing() {
+            if may_close && caller.close_if_due() {
                 return Some(Cancellation::Closing);
             }
             if charge != Charge::Nothing && caller.n_shortages() > n_shortages {
@@ -169,10 +169,11 @@ mod tests {
         let account = Account::new(Duration::from_secs(100));
         let caller = Stop::closing_at(Some(Instant::now()));
         assert_eq!(account.spend(Charge::Work, &caller, Stop::is_set), (false, None));
+        assert!(!caller.has_cut_work());
         account.await_confirmation();
         assert_eq!(account.spend(Charge::Work, &caller, Stop::is_set), (true, Some(Cancellation::Closing)));
         assert_eq!(account.spend(Charge::Nothing, &caller, Stop::is_set), (false, None));
-        assert!(!caller.is_set());
+        assert!(caller.has_cut_work() && !caller.is_set());
     }
 
     #[test]

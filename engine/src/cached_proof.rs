@@ -63,7 +63,7 @@ pub(crate) fn store(
     let Some((cache, name)) = place(request, selection, solving).filter(|_| is_useful) else { return };
 
     let is_longer = |old: CachedProof| old.proof.steps.len() >= proof.steps.len();
-    if solving.stop.is_set() && read(request, selection, solving).is_some_and(is_longer) {
+    if solving.stop.has_cut_work() && read(request, selection, solving).is_some_and(is_longer) {
         return;
     }
 
