@@ -174,3 +174,32 @@ THEOREM Claim == Spec => won = {} /\ [][won = {} /\ \E v \in Val : won' = {v}]_w
         &[[r"cast[n] = {} /\ ", ""]],
     );
 }
+
+#[test]
+fn an_induction_that_needs_the_sort_of_a_result() {
+    assert_confirmed(
+        r"fact[n \in Nat] == IF n = 0 THEN 1 ELSE n * fact[n - 1]
+LEMMA Claim == \A n \in Nat : fact[n] >= 1",
+        &[[">= 1", ">= 2"], ["n * fact", "(n - 1) * fact"]],
+    );
+}
+
+#[test]
+fn an_induction_from_an_assumption_about_successors() {
+    assert_confirmed(
+        r"CONSTANT f
+ASSUME f \in [Nat -> Int] /\ f[0] = 0 /\ \A n \in Nat : f[n + 1] = f[n] + 2
+LEMMA Claim == \A n \in Nat : f[n] = 2 * n",
+        &[["f[0] = 0", "f[0] = 1"]],
+    );
+}
+
+#[test]
+fn the_equation_of_a_sum_outside_its_range() {
+    assert_confirmed(
+        r"RECURSIVE Count(_, _)
+Count(i, n) == IF i > n THEN 0 ELSE 1 + Count(i + 1, n)
+LEMMA Claim == \A i, n \in Int : i > n => Count(i, n) = 0",
+        &[["i > n =>", "i >= n =>"]],
+    );
+}

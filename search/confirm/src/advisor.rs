@@ -59,10 +59,11 @@ impl Advisor for Repetition<'_> {
 /// A deep attempt keeps a low eager depth: Z3 makes lazy instances cheapest first, and only when it is otherwise done.
 /// A simplified query of a large step takes up to twice its budget to read, so it follows the plain ones.
 /// A tactic for one kind of goal is skipped for the others.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 40] = [
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 42] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Descent, [4, 12], 200),
+    (Selection::Core, Tactic::Predecessors, [0, 0], 200),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
     (Selection::Core, Tactic::Plain, [6, 40], 600),
     (Selection::Slice, Tactic::Plain, [6, 40], 600),
@@ -71,6 +72,7 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 40] = [
     (Selection::Core, Tactic::Guards, [12, 12], 200),
     (Selection::Core, Tactic::Members, [6, 40], 200),
     (Selection::Core, Tactic::Items, [0, 0], 1_500),
+    (Selection::Core, Tactic::Equations, [0, 0], 300),
     (Selection::Core, Tactic::Parts, [6, 40], 300),
     (Selection::Typed, Tactic::Plain, [6, 40], 150),
     (Selection::Core, Tactic::Guided, [0, 0], 800),
@@ -80,6 +82,7 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 40] = [
     (Selection::Core, Tactic::Extensional, [26, 26], 300),
     (Selection::Before, Tactic::Plain, [6, 40], 300),
     (Selection::Typed, Tactic::Plain, [6, 40], 700),
+    (Selection::Core, Tactic::Complements, [6, 40], 800),
     (Selection::Lean, Tactic::Plain, [6, 40], 600),
     (Selection::Typed, Tactic::Guided, [0, 0], 2_000),
     (Selection::Core, Tactic::Integers, [22, 35], 1_000),
@@ -99,10 +102,9 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 40] = [
     (Selection::Near, Tactic::Listing, [12, 24], 200),
     (Selection::Core, Tactic::Existence, [6, 40], 150),
     (Selection::Core, Tactic::GuidedExistence, [0, 0], 300),
-    (Selection::Core, Tactic::Complements, [6, 40], 1_000),
 ];
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
-const N_BRIEF: usize = 10;
+const N_BRIEF: usize = 11;
 /// The greatest budget of a cheap attempt, in resource units.
 const CHEAP: u32 = 300_000;
 

@@ -63,10 +63,10 @@ pub struct RecursionOutline {
     pub is_sum_over_set: bool,
     /// Candidate measures.
     pub measures: Vec<String>,
-    /// Candidate signatures, of which one is wanted: each is a precondition, a postcondition and a measure.
+    /// Candidate signatures, the best first: each is a precondition, a postcondition and a measure.
     pub signatures: Vec<[String; 3]>,
     /// Whether a proof uses more than its equation: a postcondition, or that it stays true.
-    pub has_lemma: bool,
+    pub is_lemma_used: bool,
 }
 
 /// The module that states a theorem.

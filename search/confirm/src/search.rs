@@ -207,16 +207,17 @@ impl Search<'_, '_> {
 
     /// An equation that needs no precondition is the cheapest to use. A signature has the prover's own argument.
     fn recursion(&mut self, recursion: &RecursionOutline, brief: Portfolio<'_>) {
-        let RecursionOutline { name, is_sum_over_set, measures, signatures, has_lemma } = recursion;
+        let RecursionOutline { name, is_sum_over_set, measures, signatures, is_lemma_used } = recursion;
         let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
         if is_sum && *is_sum_over_set {
             return;
         }
-        let has_equation = measures
-            .iter()
-            .any(|it| self.step(name, Rule::Recursion, std::slice::from_ref(it), brief).is_ok());
-        if *has_lemma || !(is_sum || has_equation) {
-            let portfolio = Portfolio { is_brief: !has_lemma, ..brief };
+        let mut measures = measures.iter().map(std::slice::from_ref);
+        let has_equation = measures.any(|it| self.step(name, Rule::Recursion, it, brief).is_ok());
+        // A step seldom needs more than these laws and the invariant's types, whereas a lemma may be about the recursion itself.
+        let has_lemmas = self.outline.theorems.iter().any(|it| !it.is_temporal && it.origin == Origin::Root);
+        if *is_lemma_used || has_lemmas || !(is_sum || has_equation) {
+            let portfolio = Portfolio { is_brief: !is_lemma_used, ..brief };
             for subject in self.checker.recursive_subjects(name) {
                 let _ =
                     signatures.iter().any(|it| self.step(&subject, Rule::Signature, it, portfolio).is_ok());

@@ -82,10 +82,6 @@ pub(crate) fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations
         |symbol: &String| !symbol.starts_with("variable") || in_goal.iter().any(|it| it.contains(symbol));
     let is_sliced = matches!(selection, Selection::Slice | Selection::Lean);
     let sums: BTreeSet<&str> = goal.hypotheses.iter().filter_map(|it| it.name.strip_prefix("sum ")).collect();
-    let is_second_equation = |name: &str| {
-        let recursion = name.strip_prefix(EQUATION).and_then(|it| it.split('#').next());
-        recursion.is_some_and(|it| sums.contains(it) || goal.hypotheses.iter().any(|other| other.name == it))
-    };
     let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
             hypothesis.name.strip_suffix('\'').map_or((hypothesis.name.as_str(), false), |name| (name, true));
@@ -97,7 +93,7 @@ pub(crate) fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations
         let is_recursion = is_about_recursion(hypothesis);
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
-            _ if is_second_equation(name) || is_idle_product_law(name, goal.formula) => false,
+            _ if is_idle_product_law(name, goal.formula) => false,
             // Each unfolding of a sum gives its laws further terms.
             _ if selection < Selection::Slice && sums.contains(name) => false,
             Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",

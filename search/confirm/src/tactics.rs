@@ -3,7 +3,7 @@
 use kernel::certificate::{Attempt, Extensionality, Triggers};
 use kernel::term::Term;
 use kernel::{GoalView, Role};
-use untyped::symbols::{CONTINUITY, EXISTENCE, IMAGE, PARTS, is_law_of_order, symbols};
+use untyped::symbols::{CONTINUITY, EQUATION, EXISTENCE, IMAGE, PARTS, is_law_of_order, symbols};
 
 use crate::selection::is_about_recursion;
 
@@ -36,7 +36,11 @@ pub(crate) enum Tactic {
     Listing,
     /// For an induction on the size of a set: like `Members`, and a size has only the law for one member less.
     Descent,
-    /// For a goal about sizes: like `Guards`, and the sets without one member are compared with the others.
+    /// For an induction on a number: like `Integers`, guided, and with the predecessor of each.
+    Predecessors,
+    /// For a recursion in one state: guided, with the equation of its signature beside its other laws.
+    Equations,
+    /// For sizes in one state: like `Guards`, and the sets without one member are compared with the others.
     Complements,
     /// For a selection: guided after simplification, with the laws of its items in place of those of its length.
     Items,
@@ -55,6 +59,7 @@ impl Tactic {
             formulas(goal, selected).any(|it| names.iter().any(|name| symbols(it).contains(*name)))
         };
         let has_law = |start: &str| selected.iter().any(|it| it.starts_with(start));
+        let is_step = goal.path[0] == "step";
         let plain = Attempt {
             using: selected.iter().filter(|it| self.uses(it, goal)).cloned().collect(),
             finiteness: mentions(&["IsFinite", "Cardinality"]),
@@ -82,8 +87,14 @@ impl Tactic {
             Self::Models => Attempt { mbqi: true, ..plain },
             Self::Guided => guided(),
             Self::Folded => Attempt { fold: true, unfold: true, operands: true, ..with(Triggers::Members) },
-            Self::Descent if descends(goal) => Attempt { unfold: true, ..with(Triggers::Members) },
-            Self::Complements if symbols(goal.formula).contains("Cardinality") => with(Triggers::Bounds),
+            Self::Predecessors if hypothesis(goal).is_some() => {
+                Attempt { predecessors: true, guided: true, ..with(Triggers::Integers) }
+            }
+            Self::Equations if has_law(EQUATION) && !is_step => guided(),
+            Self::Descent if hypothesis(goal).is_some_and(|it| symbols(it).contains("Cardinality")) => {
+                Attempt { unfold: true, ..with(Triggers::Members) }
+            }
+            Self::Complements if mentions(&["Cardinality"]) && !is_step => with(Triggers::Bounds),
             Self::Items if has_law("selection ") => Attempt {
                 simplify: true,
                 finiteness: false,
@@ -91,14 +102,16 @@ impl Tactic {
                 triggers: Triggers::Members,
                 ..guided()
             },
-            Self::Parts if has_law(PARTS) && goal.path[0] != "step" => plain,
+            Self::Parts if has_law(PARTS) && !is_step => plain,
             Self::Existence if mentions(&[EXISTENCE]) => {
                 Attempt { existence: true, unfold: true, ..with(Triggers::Members) }
             }
             Self::GuidedExistence if mentions(&[EXISTENCE]) => {
                 Attempt { existence: true, ends: false, ..guided() }
             }
-            Self::Descent
+            Self::Predecessors
+            | Self::Equations
+            | Self::Descent
             | Self::Complements
             | Self::Items
             | Self::Parts
@@ -121,7 +134,8 @@ impl Tactic {
             (_, Some("TailSize")) => self == Self::Counting,
             _ if name.starts_with(PARTS) => self == Self::Parts,
             _ if name.starts_with(CONTINUITY) => self == Self::Guided,
-            (Self::Items | Self::Parts, _) => !is_of_sum,
+            _ if is_second_equation(name, goal) => self == Self::Equations,
+            (Self::Items | Self::Parts | Self::Equations, _) => !is_of_sum,
             (Self::Opaque, _) => {
                 !is_law_of_order(name)
                     && !goal.hypotheses.iter().any(|it| it.name == name && is_about_recursion(it))
@@ -148,7 +162,15 @@ fn formulas<'g>(goal: &'g GoalView<'_>, selected: &[String]) -> impl Iterator<It
     used.map(|it| &it.formula).chain([goal.formula])
 }
 
-/// Whether a goal has an induction hypothesis about sizes.
-fn descends(goal: &GoalView<'_>) -> bool {
-    goal.hypotheses.iter().any(|it| it.name == "hypothesis" && symbols(&it.formula).contains("Cardinality"))
+/// The hypothesis of a goal of an induction on a measure.
+fn hypothesis<'g>(goal: &'g GoalView<'_>) -> Option<&'g Term> {
+    goal.hypotheses.iter().find(|it| it.name == "hypothesis").map(|it| &it.formula)
+}
+
+/// Whether a hypothesis is the equation of a signature, for a recursion that has another or the laws of a sum.
+fn is_second_equation(name: &str, goal: &GoalView<'_>) -> bool {
+    let Some(recursion) = name.strip_prefix(EQUATION).and_then(|it| it.split('#').next()) else {
+        return false;
+    };
+    goal.hypotheses.iter().any(|it| it.name.trim_prefix("sum ") == recursion)
 }

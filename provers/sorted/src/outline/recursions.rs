@@ -13,11 +13,13 @@ use super::Reader;
 use super::type_invariants::has_sort;
 use crate::attempt::{Attempt, Finding};
 
-/// Which of the prover's sorts a signature states. The kernel must prove them for each call, so fewer are tried first.
+/// Which of the prover's sorts a signature states. The kernel must prove them for each call.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Sorts {
     /// That the operands of the measure and of the domain are numbers.
     OfMeasure,
+    /// Also that the result is one. Without that, a bound on it says nothing to the kernel.
+    Numbers,
     /// Those of all arguments, of the result, and of the variables that the definition reads.
     All,
 }
@@ -34,16 +36,22 @@ impl Reader<'_> {
         let mut measures = self.measures(&arguments);
         measures.extend(recursion.and_then(|it| self.guarded_measure(it)));
         let postconditions = recursion.map_or_default(|it| self.postconditions(it));
-        let signature = |sorts| self.signature(id, &postconditions, sorts);
+        let is_number =
+            recursion.and_then(|it| it.equations.last()).is_some_and(|it| it.left.sort == Sort::Int);
+        let levels = if is_number {
+            &[Sorts::Numbers, Sorts::All, Sorts::OfMeasure][..]
+        } else {
+            &[Sorts::OfMeasure, Sorts::All]
+        };
         let mut signatures: Vec<_> =
-            [Sorts::OfMeasure, Sorts::All].into_iter().filter_map(signature).collect();
+            levels.iter().filter_map(|it| self.signature(id, &postconditions, *it)).collect();
         signatures.dedup();
         RecursionOutline {
             name: operator.name.clone(),
             is_sum_over_set: recursion.is_some_and(Recursion::is_sum_over_set),
             measures,
             signatures,
-            has_lemma: !postconditions.is_empty() || self.uses_continuity(&operator.name),
+            is_lemma_used: !postconditions.is_empty() || self.uses_continuity(&operator.name),
         }
     }
 
@@ -108,7 +116,9 @@ impl Reader<'_> {
             let named = params.iter().zip(&operator.params);
             premises.extend(named.filter_map(|(name, param)| typed(name, &program.local(*param).sort)));
             premises.extend(self.variables_in(&operator.body).filter_map(|it| typed(&it.name, &it.sort)));
-            promises.extend(typed(names.last()?, &left.sort).filter(|_| !postconditions.is_empty()));
+        }
+        if sorts != Sorts::OfMeasure && (left.sort == Sort::Int || !postconditions.is_empty()) {
+            promises.extend(typed(names.last()?, &left.sort));
         }
         Some([
             lambda(&params, &premises),
