@@ -155,7 +155,7 @@ fn an_open_step_has_its_place_and_its_own_attempts() {
     let report: Value = serde_json::from_str(&text).expect("JSON");
     let line = OPEN.lines().position(|line| line.starts_with("Scale(")).expect("the action") + 1;
     assert_eq!(report["open_steps"][0]["place"], format!("Squares.tla:{line}"), "{text}");
-    let cells = report["table"].as_array().expect("rows").iter().flat_map(|row| row["cells"].as_array());
+    let cells = report["table"].as_array().expect("rows").iter().filter_map(|row| row["cells"].as_array());
     let open: Vec<&Value> = cells.flatten().filter(|cell| cell["status"] != "proved").collect();
     assert!(matches!(open[..], [cell] if cell["branch"] == "Scale" && cell["status"] == "open"), "{text}");
 

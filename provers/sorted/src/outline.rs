@@ -83,7 +83,7 @@ impl Reader<'_> {
         let inferred = tree.generated_invariants.iter().flat_map(|it| it.formulas.iter().zip(&it.conjuncts));
         let name =
             |formula| format!("({})", vcgen::print::source_formula(&self.decomposition.program, formula));
-        let lemmas = proved.iter().filter_map(|it| it.lemma());
+        let lemmas = proved.iter().filter_map(ProvedTheorem::lemma);
         let mut labels: BTreeMap<String, String> =
             inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect();
         labels.extend(lemmas.map(|(label, formula)| (name(formula), (*label).to_owned())));

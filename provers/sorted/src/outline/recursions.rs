@@ -3,7 +3,7 @@
 use confirm::outline::RecursionOutline;
 use lang::sort::Sort;
 use lang::typed::walk::any_reachable;
-use lang::typed::{Expr, ExprKind, LocalId, OperatorId, Symbol};
+use lang::typed::{Expr, ExprKind, LocalId, Operator, OperatorId, Symbol};
 use vcgen::expr;
 use vcgen::obligation::Source;
 use vcgen::print::{in_scope, source_lambda};
@@ -85,46 +85,50 @@ impl Reader<'_> {
 
     /// The guard of the equation, the conjunction of some postconditions, and the measure.
     fn signature(&self, id: OperatorId, postconditions: &[Expr], sorts: Sorts) -> Option<[String; 3]> {
-        let (program, operator) = (&self.decomposition.program, &self.module.operators[id]);
+        let program = &self.decomposition.program;
         let recursion = program.recursion(id)?;
-        let Equation { binders, guard, left, .. } = recursion.equations.last()?;
+        let equation = recursion.equations.last()?;
         let measure = recursion.measure.as_ref()?;
-        let arguments: Vec<LocalId> = binders.iter().map(|it| it.local).collect();
-        let typed = |name: &str, sort: &Sort| has_sort(self.module, name, sort, 0);
+        let arguments: Vec<LocalId> = equation.binders.iter().map(|it| it.local).collect();
 
-        let (params, guard) = in_scope(program, &operator.params, guard);
-        let mut premises = vec![guard];
-        let mut numbers = Vec::new();
-        binders
-            .iter()
-            .filter_map(|it| it.domain.as_ref())
-            .chain([measure])
-            .for_each(|it| add_operands(it, &mut numbers));
-        for number in
-            numbers.iter().filter(|it| expr::free_locals(it).iter().all(|it| operator.params.contains(it)))
-        {
-            premises
-                .extend(typed(&format!("({})", in_scope(program, &operator.params, number).1), &Sort::Int));
+        let Equation { left, .. } = equation;
+        let result = program.fresh("result", left.sort.clone(), left.span);
+        let claim = expr::and(postconditions.iter().cloned(), left.span);
+        let claim = expr::replace(&claim, left, &program.local_expr(result));
+        let (names, claim) = in_scope(program, &[&arguments[..], &[result]].concat(), &claim);
+        let mut claims = vec![claim];
+        if sorts != Sorts::OfMeasure && (left.sort == Sort::Int || !postconditions.is_empty()) {
+            claims.extend(has_sort(self.module, names.last()?, &left.sort, 0));
         }
 
-        let result = program.fresh("result", left.sort.clone(), left.span);
-        let promise = expr::and(postconditions.iter().cloned(), left.span);
-        let promise = expr::replace(&promise, left, &program.local_expr(result));
-        let (names, promise) = in_scope(program, &[&arguments[..], &[result]].concat(), &promise);
-        let mut promises = vec![promise];
+        let precondition = self.precondition(&self.module.operators[id], equation, measure, sorts);
+        Some([precondition, lambda(&names, &claims), source_lambda(program, &arguments, measure)])
+    }
+
+    /// The guard of an equation, with some sorts.
+    fn precondition(&self, operator: &Operator, equation: &Equation, measure: &Expr, sorts: Sorts) -> String {
+        let program = &self.decomposition.program;
+        let typed = |value: &str, sort: &Sort| has_sort(self.module, value, sort, 0);
+        let (names, guard) = in_scope(program, &operator.params, &equation.guard);
+        let mut premises = vec![guard];
+
+        let mut numbers = Vec::new();
+        for term in equation.binders.iter().filter_map(|it| it.domain.as_ref()).chain([measure]) {
+            add_operands(term, &mut numbers);
+        }
+        // The argument of a function is not in the scope of a precondition.
+        numbers.retain(|number| expr::free_locals(number).iter().all(|it| operator.params.contains(it)));
+        for number in &numbers {
+            let (_, text) = in_scope(program, &operator.params, number);
+            premises.extend(typed(&format!("({text})"), &Sort::Int));
+        }
+
         if sorts == Sorts::All {
-            let named = params.iter().zip(&operator.params);
-            premises.extend(named.filter_map(|(name, param)| typed(name, &program.local(*param).sort)));
+            let params = names.iter().zip(&operator.params);
+            premises.extend(params.filter_map(|(name, param)| typed(name, &program.local(*param).sort)));
             premises.extend(self.variables_in(&operator.body).filter_map(|it| typed(&it.name, &it.sort)));
         }
-        if sorts != Sorts::OfMeasure && (left.sort == Sort::Int || !postconditions.is_empty()) {
-            promises.extend(typed(names.last()?, &left.sort));
-        }
-        Some([
-            lambda(&params, &premises),
-            lambda(&names, &promises),
-            source_lambda(program, &arguments, measure),
-        ])
+        lambda(&names, &premises)
     }
 
     /// The state variables that an expression reads.
