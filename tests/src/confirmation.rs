@@ -5,7 +5,7 @@ use budget::stop::Stop;
 use kernel::certificate::{Attempt, Triggers};
 use kernel::{Advisor, Answer, GoalView, Query, Role, Solver};
 use untyped::pool::Pool;
-use untyped::symbols::{EXISTENCE, PARTS, symbols};
+use untyped::symbols::{PARTS, may_need_witness};
 
 /// The Z3 of the tests.
 #[derive(Debug)]
@@ -56,7 +56,7 @@ impl Advisor for Everything {
         let folded = Attempt { fold: true, operands: true, simplify: true, rlimit: 30_000, ..plain.clone() };
         let with_laws = Attempt { existence: true, guided: true, unfold: true, ..plain.clone() };
         let mut attempts = vec![plain, with_axioms, folded];
-        if symbols(goal.formula).contains(EXISTENCE) {
+        if may_need_witness(goal.formula) {
             attempts.push(with_laws);
         }
         attempts

@@ -178,8 +178,6 @@ pub struct Alternative {
     pub parts: Vec<Part>,
     /// For an induction over steps: the conjuncts of the invariant.
     pub conjuncts: Vec<Conjunct>,
-    /// An invariant that it proves from the earlier ones and then assumes, with its label.
-    pub lemma: Option<(&'static str, Expr)>,
 }
 
 /// A part of an alternative, proved by the first of its candidates whose obligations are all proved.
@@ -208,14 +206,7 @@ pub struct CandidateProof {
 impl Alternative {
     /// An alternative without parts and conjuncts.
     pub(crate) fn of(name: &str, node: NodeId, obligations: Vec<ObligationIdx>) -> Self {
-        Self {
-            name: name.to_owned(),
-            node,
-            obligations,
-            parts: Vec::new(),
-            conjuncts: Vec::new(),
-            lemma: None,
-        }
+        Self { name: name.to_owned(), node, obligations, parts: Vec::new(), conjuncts: Vec::new() }
     }
 
     /// The obligations that prove it, given the index of the candidate for each part; the default index is 0.

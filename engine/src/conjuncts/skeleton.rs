@@ -219,12 +219,11 @@ impl Writer<'_> {
         let mut lemmas = IndexMap::new();
         let mut steps = Vec::new();
         for goal in open {
-            let [kind, branch, conjunct] = &goal.path;
-            let conjunct = conjunct.split('#').next().unwrap_or(conjunct);
-            let (action, claim) = match branch.as_str() {
-                _ if kind == "init" => ("Init", format!("`{conjunct}` holds initially")),
-                "" => ("Next", format!("`Next` preserves `{conjunct}`")),
-                branch => (branch, format!("`{branch}` preserves `{conjunct}`")),
+            let OpenCell { action, conjunct, path: [kind, branch, _], .. } = goal;
+            let claim = if kind == "init" {
+                format!("`{conjunct}` holds initially")
+            } else {
+                format!("`{action}` preserves `{conjunct}`")
             };
 
             let statement = if kind == "init" {

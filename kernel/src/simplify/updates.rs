@@ -7,6 +7,7 @@ use super::integers::Least;
 use super::{Call, Simplifier};
 use crate::binding::{bind, open, open_fresh, substitute};
 use crate::logic::{apply, binary, equal, int, last_index, less, make, member, not, truth, unary};
+use crate::rules::mentions;
 use crate::smt::{called_body, tuple_length};
 use crate::term::{Op, SetOp, Symbol, Term};
 
@@ -235,9 +236,4 @@ fn is_special_case(condition: &Term, special: &Term, general: &Term) -> bool {
     let (Op::Equal, [x, key]) = (&condition.op, &condition.args[..]) else { return false };
     matches!(x.op, Op::Symbol(Symbol::Fresh(_), _))
         && substitute(general, &IndexMap::from([(x.clone(), key.clone())])) == *special
-}
-
-/// Whether an operator occurs in a term.
-fn mentions(term: &Term, op: &Op) -> bool {
-    term.subterms().iter().any(|subterm| subterm.op == *op)
 }

@@ -15,7 +15,7 @@ use lang::source::Span;
 use lang::typed::walk::{any_reachable, free_locals};
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, TemporalOp};
 use vcgen::decompose::{BY_MODEL_CHECK, BY_STEPS, Decomposition};
-use vcgen::obligation::{CandidateProof, ObligationIdx, ObligationKind, Source, TheoremPlan};
+use vcgen::obligation::{CandidateProof, Hypothesis, ObligationIdx, ObligationKind, Source, TheoremPlan};
 
 use crate::attempt::{Attempt, Finding};
 use crate::outline::tactics::tactics;
@@ -48,13 +48,6 @@ pub struct ProvedTheorem<'a> {
     pub uses: &'a BTreeSet<String>,
 }
 
-impl<'a> ProvedTheorem<'a> {
-    /// The invariant that its proof derives from the earlier ones, with its label.
-    fn lemma(&self) -> Option<&'a (&'static str, Expr)> {
-        self.plan.alternatives.get(self.alternative?)?.lemma.as_ref()
-    }
-}
-
 /// Fills an empty outline with the proofs of some theorems.
 pub fn outline(proofs: SortedProofs<'_>, proved: Vec<ProvedTheorem<'_>>, empty: Outline) -> Outline {
     let SortedProofs { decomposition, attempts, stored } = proofs;
@@ -83,10 +76,7 @@ impl Reader<'_> {
         let inferred = tree.generated_invariants.iter().flat_map(|it| it.formulas.iter().zip(&it.conjuncts));
         let name =
             |formula| format!("({})", vcgen::print::source_formula(&self.decomposition.program, formula));
-        let lemmas = proved.iter().filter_map(ProvedTheorem::lemma);
-        let mut labels: BTreeMap<String, String> =
-            inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect();
-        labels.extend(lemmas.map(|(label, formula)| (name(formula), (*label).to_owned())));
+        let labels = inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect();
         Outline {
             labels,
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
@@ -162,10 +152,6 @@ impl Reader<'_> {
             }
             core
         };
-        let mut implied = self.own_invariants(plan, true);
-        implied.extend(
-            verdict.lemma().map(|(_, it)| vcgen::print::source_formula(&self.decomposition.program, it)),
-        );
         TheoremOutline {
             origin: if plan.root { Origin::Root } else { Origin::Extended },
             name: plan.name.clone(),
@@ -179,7 +165,7 @@ impl Reader<'_> {
             untyped: Vec::new(),
             needs_repetition: false,
             inferred: self.auxiliary_invariants(plan),
-            implied,
+            implied: self.own_invariants(plan, true),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),
             cores: verdict.needed.iter().map(|idx| with_cited(self.core(*idx))).collect(),
@@ -205,21 +191,10 @@ impl Reader<'_> {
         let obligations = &self.decomposition.tree.obligations;
         let (mut labels, mut seen, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![idx]);
         while let Some(next) = pending.pop() {
-            let Some(Finding::Proved { core, .. }) = self.attempts.get(&next).map(|it| &it.finding) else {
-                continue;
-            };
-            labels.extend(core.iter().cloned());
-            let used = obligations[next].hypotheses.iter().filter(|it| core.contains(&it.label));
-            let premises = used.clone().filter(|it| it.label.starts_with("premise"));
+            labels.extend(self.core_labels(next).iter().cloned());
+            let premises = self.core_hypotheses(next).filter(|it| it.label.starts_with("premise"));
             premises.for_each(|premise| self.add_conjuncts(&premise.formula, &mut labels));
-            for source in used.flat_map(|it| &it.sources) {
-                if let Source::Obligation(used) = source
-                    && matches!(obligations[*used].kind, ObligationKind::Continuity { .. })
-                    && seen.insert(*used)
-                {
-                    pending.push(*used);
-                }
-            }
+            pending.extend(self.continuity_lemmas(next).filter(|lemma| seen.insert(*lemma)));
         }
         let branch = match &obligations[idx].kind {
             ObligationKind::Consecution { branch }
@@ -233,6 +208,26 @@ impl Reader<'_> {
             | ObligationKind::Vacuity => String::new(),
         };
         Core { id: obligations[idx].id.clone(), branch, labels }
+    }
+
+    fn core_labels(&self, idx: ObligationIdx) -> &[String] {
+        if let Some(Finding::Proved { core, .. }) = self.attempts.get(&idx).map(|it| &it.finding) {
+            core
+        } else {
+            &[]
+        }
+    }
+
+    fn core_hypotheses(&self, idx: ObligationIdx) -> impl Iterator<Item = &Hypothesis> {
+        let core = self.core_labels(idx);
+        self.decomposition.tree.obligations[idx].hypotheses.iter().filter(|it| core.contains(&it.label))
+    }
+
+    /// The obligations of the continuity lemmas that the proof of an obligation uses directly.
+    fn continuity_lemmas(&self, idx: ObligationIdx) -> impl Iterator<Item = ObligationIdx> {
+        let obligations = &self.decomposition.tree.obligations;
+        let used = self.core_hypotheses(idx).flat_map(|it| &it.sources).filter_map(Source::obligation);
+        used.filter(|used| matches!(obligations[*used].kind, ObligationKind::Continuity { .. }))
     }
 
     /// Adds the names of the conjuncts that a rewritten formula comes from. After definitions are unfolded,

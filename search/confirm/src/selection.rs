@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use kernel::{GoalView, Hypothesis, Role};
 use untyped::symbols::{
-    CONTINUITY, EQUATION, LISTING, PARTS, PRODUCT, SIGNATURE, is_idle_product_law, is_law_of_order,
-    is_typing, symbols,
+    CONTINUITY, EQUATION, LISTING, ORDER, PARTS, PRODUCT, SELECTION, SIGNATURE, SUM, UPDATE,
+    is_idle_product_law, is_typing, symbols,
 };
 
 use crate::cores::{Citations, definition};
@@ -42,7 +42,7 @@ pub(crate) fn is_about_recursion(hypothesis: &Hypothesis) -> bool {
 /// The symbol of that definition.
 fn recursion_of(hypothesis: &Hypothesis) -> Option<String> {
     let name = hypothesis.name.trim_suffix('\'');
-    let starts = ["sum ", "update ", "selection ", PRODUCT, PARTS, SIGNATURE, EQUATION, CONTINUITY];
+    let starts = [SUM, UPDATE, SELECTION, PRODUCT, PARTS, SIGNATURE, EQUATION, CONTINUITY];
     let subject = starts.iter().find_map(|it| name.strip_prefix(it)).unwrap_or(name);
     let recursive = subject.split('#').next().unwrap_or_default();
     Some(format!("recursive {recursive}")).filter(|it| symbols(&hypothesis.formula).contains(it))
@@ -51,7 +51,7 @@ fn recursion_of(hypothesis: &Hypothesis) -> Option<String> {
 /// Some hypotheses, without the equations and laws of the recursive definitions that the goal does not reach through
 /// the others.
 fn with_reached_recursions<'h>(goal: &GoalView<'_>, selected: Vec<&'h Hypothesis>) -> Vec<&'h Hypothesis> {
-    let subject = |it: &Hypothesis| match it.name.strip_prefix("order ") {
+    let subject = |it: &Hypothesis| match it.name.strip_prefix(ORDER) {
         Some(name) => Some(format!("recursive {}", name.trim_suffix('\''))),
         None => recursion_of(it),
     };
@@ -81,7 +81,7 @@ pub(crate) fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations
     let is_in_slice =
         |symbol: &String| !symbol.starts_with("variable") || in_goal.iter().any(|it| it.contains(symbol));
     let is_sliced = matches!(selection, Selection::Slice | Selection::Lean);
-    let sums: BTreeSet<&str> = goal.hypotheses.iter().filter_map(|it| it.name.strip_prefix("sum ")).collect();
+    let sums: BTreeSet<&str> = goal.hypotheses.iter().filter_map(|it| it.name.strip_prefix(SUM)).collect();
     let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
             hypothesis.name.strip_suffix('\'').map_or((hypothesis.name.as_str(), false), |name| (name, true));
@@ -96,7 +96,9 @@ pub(crate) fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations
             _ if is_idle_product_law(name, goal.formula) => false,
             // Each unfolding of a sum gives its laws further terms.
             _ if selection < Selection::Slice && sums.contains(name) => false,
-            Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",
+            Role::Constant if name.starts_with(ORDER) => {
+                selection > Selection::Core || goal.path[0] != "step"
+            }
             Role::Constant if selection == Selection::Lean => is_cited || is_recursion,
             _ if selection == Selection::Lean && is_cited => true,
             _ if is_sliced && !symbols(&hypothesis.formula).iter().all(is_in_slice) => false,

@@ -3,7 +3,9 @@
 use kernel::certificate::{Attempt, Extensionality, Triggers};
 use kernel::term::Term;
 use kernel::{GoalView, Role};
-use untyped::symbols::{CONTINUITY, EQUATION, EXISTENCE, IMAGE, PARTS, is_law_of_order, symbols};
+use untyped::symbols::{
+    CONTINUITY, EQUATION, IMAGE, ORDER, PARTS, SELECTION, SUM, UPDATE, may_need_witness, symbols,
+};
 
 use crate::selection::is_about_recursion;
 
@@ -95,7 +97,7 @@ impl Tactic {
                 Attempt { unfold: true, ..with(Triggers::Members) }
             }
             Self::Complements if mentions(&["Cardinality"]) && !is_step => with(Triggers::Bounds),
-            Self::Items if has_law("selection ") => Attempt {
+            Self::Items if has_law(SELECTION) => Attempt {
                 simplify: true,
                 finiteness: false,
                 laws: false,
@@ -103,10 +105,10 @@ impl Tactic {
                 ..guided()
             },
             Self::Parts if has_law(PARTS) && !is_step => plain,
-            Self::Existence if mentions(&[EXISTENCE]) => {
+            Self::Existence if formulas(goal, selected).any(may_need_witness) => {
                 Attempt { existence: true, unfold: true, ..with(Triggers::Members) }
             }
-            Self::GuidedExistence if mentions(&[EXISTENCE]) => {
+            Self::GuidedExistence if formulas(goal, selected).any(may_need_witness) => {
                 Attempt { existence: true, ends: false, ..guided() }
             }
             Self::Predecessors
@@ -122,7 +124,7 @@ impl Tactic {
 
     /// Whether it keeps a selected hypothesis or axiom.
     fn uses(self, name: &str, goal: &GoalView<'_>) -> bool {
-        let is_of_sum = ["sum ", "update ", "order "].iter().any(|start| name.starts_with(start));
+        let is_of_sum = [SUM, UPDATE, ORDER].iter().any(|start| name.starts_with(start));
         match (self, name.strip_prefix("axiom ")) {
             (Self::Descent, Some(axiom)) => ["Size", "Removal"].contains(&axiom),
             (Self::Complements, Some(axiom)) => {
@@ -137,14 +139,14 @@ impl Tactic {
             _ if is_second_equation(name, goal) => self == Self::Equations,
             (Self::Items | Self::Parts | Self::Equations, _) => !is_of_sum,
             (Self::Opaque, _) => {
-                !is_law_of_order(name)
+                !name.starts_with(ORDER)
                     && !goal.hypotheses.iter().any(|it| it.name == name && is_about_recursion(it))
             }
             (Self::Counting | Self::Listing, axiom) => {
                 let relates_members = matches!(axiom, Some("Pigeonhole" | "OneMore" | "SubsetSize"))
-                    || name.starts_with("selection ");
-                let has_cheaper_law = name.strip_prefix("sum ").is_some_and(|sum| {
-                    goal.hypotheses.iter().any(|it| it.name.strip_prefix("update ") == Some(sum))
+                    || name.starts_with(SELECTION);
+                let has_cheaper_law = name.strip_prefix(SUM).is_some_and(|sum| {
+                    goal.hypotheses.iter().any(|it| it.name.strip_prefix(UPDATE) == Some(sum))
                 });
                 !(relates_members || has_cheaper_law)
             }
@@ -172,5 +174,5 @@ fn is_second_equation(name: &str, goal: &GoalView<'_>) -> bool {
     let Some(recursion) = name.strip_prefix(EQUATION).and_then(|it| it.split('#').next()) else {
         return false;
     };
-    goal.hypotheses.iter().any(|it| it.name.trim_prefix("sum ") == recursion)
+    goal.hypotheses.iter().any(|it| it.name.trim_prefix(SUM) == recursion)
 }

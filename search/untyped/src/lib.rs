@@ -19,7 +19,7 @@ mod outcome;
 pub mod pool;
 mod preconditions;
 mod proposals;
-mod recursion;
+pub mod recursion;
 mod samples;
 mod search;
 mod selection;

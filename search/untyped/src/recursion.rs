@@ -188,6 +188,7 @@ fn measure(param: &Term, argument: &Term, body: &Term, writer: &mut Writer<'_>) 
     }
 }
 
-fn lambda(params: &[String], body: &str) -> String {
+/// An operator as a formula of a certificate.
+pub fn lambda(params: &[String], body: &str) -> String {
     if params.is_empty() { body.to_owned() } else { format!("LAMBDA {} : {body}", params.join(", ")) }
 }

@@ -10,8 +10,8 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
 use crate::symbols::{
-    CONTINUITY, EQUATION, LISTING, PARTS, PRODUCT, REPLAY, SIGNATURE, is_idle_product_law, is_law_of_order,
-    symbols, variables,
+    CONTINUITY, EQUATION, LISTING, ORDER, PARTS, PRODUCT, REPLAY, SELECTION, SIGNATURE, SUM,
+    is_idle_product_law, symbols, variables,
 };
 use crate::table::Reach;
 use crate::thresholds::is_intersection_law;
@@ -329,7 +329,7 @@ impl Selector<'_> {
             && stage.selection != Selection::All
             && self.induction.formula(goal).op == Op::Equal
         {
-            attempt.using.retain(|it| !is_law_of_order(it));
+            attempt.using.retain(|it| !it.starts_with(ORDER));
         }
 
         // Each length that this axiom meets gets a further index.
@@ -599,7 +599,7 @@ fn with_facts(
         retain_laws(&mut facts, SIGNATURE);
     }
 
-    let laws = facts.iter().filter(|it| it.name.starts_with(SIGNATURE) || it.name.starts_with("sum "));
+    let laws = facts.iter().filter(|it| it.name.starts_with(SIGNATURE) || it.name.starts_with(SUM));
     mentioned.extend(laws.flat_map(|it| BTreeSet::clone(&symbols(&it.formula))));
     facts.retain(|it| !is_first || it.role != Role::Constant || shares_name(&it.formula, &mentioned));
 
@@ -660,7 +660,7 @@ fn retain_laws(facts: &mut Vec<&Hypothesis>, start: &str) {
 /// The name of the recursion that a fact is the equation or a law of.
 fn subject_of_law(fact: &Hypothesis) -> Option<&str> {
     let subject =
-        ["sum ", "selection ", REPLAY, EQUATION].iter().find_map(|start| fact.name.strip_prefix(start))?;
+        [SUM, SELECTION, REPLAY, EQUATION].iter().find_map(|start| fact.name.strip_prefix(start))?;
     subject.split('#').next()
 }
 

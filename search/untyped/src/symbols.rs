@@ -15,11 +15,20 @@ pub const LISTING: &str = "listing";
 /// The symbol of a set `{e : x \in S}`.
 pub const IMAGE: &str = "image";
 
-/// The symbol of an existential formula or a `CHOOSE` for whose witness the kernel has a law.
-pub const EXISTENCE: &str = "existence";
-
 /// The symbol of a product with the size of a set.
 const MULTIPLE_OF_SIZE: &str = "multiple of a size";
+
+/// The start of the name of the laws of a sum.
+pub const SUM: &str = "sum ";
+
+/// The start of the name of the law for a sum after an update of one summand.
+pub const UPDATE: &str = "update ";
+
+/// The start of the name of the law that compares sums. It is costly, and few steps need it.
+pub const ORDER: &str = "order ";
+
+/// The start of the name of the laws of a selection from a sequence.
+pub const SELECTION: &str = "selection ";
 
 /// The start of the name of the law that bounds a sum by products.
 pub const PRODUCT: &str = "product ";
@@ -46,14 +55,7 @@ thread_local! {
 
 /// The variables and constants that a formula mentions, and the operators that have axioms or lemmas.
 pub fn symbols(formula: &Term) -> Rc<BTreeSet<String>> {
-    let names = || {
-        let parts = formula.subterms();
-        let mut names: BTreeSet<String> = parts.iter().filter_map(symbol_name).collect();
-        if parts.iter().any(may_need_witness) {
-            names.insert(EXISTENCE.to_owned());
-        }
-        Rc::new(names)
-    };
+    let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
     SYMBOLS.with_borrow_mut(|known| Rc::clone(known.entry(formula.clone()).or_insert_with(names)))
 }
 
@@ -80,8 +82,13 @@ fn symbol_name(term: &Term) -> Option<String> {
     })
 }
 
-/// Whether a term asks for a set, a function, any number, or a member that it compares with all others.
-fn may_need_witness(term: &Term) -> bool {
+/// Whether a formula asks for a set, a function, any number, or a member that it compares with all others. The kernel has
+/// laws for some such witnesses.
+pub fn may_need_witness(formula: &Term) -> bool {
+    formula.subterms().iter().any(asks_for_witness)
+}
+
+fn asks_for_witness(term: &Term) -> bool {
     let (Op::Exists | Op::Choose, [set, body]) = (&term.op, &term.args[..]) else { return false };
     let compares =
         |it: &Term| matches!(it.op, Op::Less | Op::LessEqual) && it.args.iter().all(|it| it.n_loose > 0);
@@ -112,11 +119,6 @@ pub(crate) fn has_definition(formula: &Term) -> bool {
 pub fn variables(formula: &Term) -> BTreeSet<usize> {
     let index = |symbol: &String| symbol.strip_prefix("variable ")?.trim_end_matches('\'').parse().ok();
     symbols(formula).iter().filter_map(index).collect()
-}
-
-/// Whether a hypothesis with this name is a law that compares sums. Such laws are costly, and few steps need them.
-pub fn is_law_of_order(name: &str) -> bool {
-    name.starts_with("order ")
 }
 
 /// Whether a hypothesis with this name bounds a sum by products, although the goal has none. That law is not linear.

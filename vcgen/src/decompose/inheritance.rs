@@ -124,8 +124,7 @@ pub(super) fn abstract_hypotheses(
 }
 
 impl Decomposition {
-    /// Whether a theorem states a refinement whose abstract specification has an invariant theorem, or suggests an
-    /// invariant.
+    /// Whether a theorem states a refinement whose abstract specification has an invariant theorem.
     pub fn has_abstract_invariants(&self, fact: usize) -> bool {
         let program = &self.program;
         let inherited = program.module.inherited.iter().filter(|fact| fact.kind == FactKind::Theorem);
@@ -139,9 +138,8 @@ impl Decomposition {
             })
             .collect();
         let has_image = |property: &Property| match property {
-            Property::Refinement { conclusion, simulated, .. } => {
+            Property::Refinement { conclusion, .. } => {
                 conclusion.as_ref().is_some_and(|to| known.contains(to))
-                    || super::refinement::singletons::at_most_one_member(program, simulated).is_some()
             }
             Property::Invariant { .. }
             | Property::Formula(_)

@@ -18,7 +18,6 @@
 //! action are its disjuncts; an `Alternative` is one way to prove the theorem. A *typing conjunct* is a
 //! conjunct of an invariant that states the domain of a function, or membership in it.
 
-pub(super) mod singletons;
 mod witness;
 
 use std::collections::{BTreeMap, BTreeSet};

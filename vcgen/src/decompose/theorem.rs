@@ -331,24 +331,7 @@ fn final_alternative(
                 _ => inheritance::AbstractInvariants::default(),
             };
             let goal = refinement::RefinementGoal { specification, init, simulated };
-            let is_retried = approach.assumes_abstract_invariants && image.hypotheses.is_empty();
-            let lemma = is_retried.then(|| refinement::singletons::at_most_one_member(program, simulated));
-            let lemma = lemma.flatten().map(|formula| ("singleton", formula));
-            let (checkpoint, mut of_lemma) = (library.checkpoint(), Vec::new());
-            if let Some((label, lemma)) = &lemma {
-                of_lemma =
-                    lemma::prove_from_invariants(program, out, library, index, node, specification, lemma)
-                        .obligations;
-                for idx in &of_lemma {
-                    out.tree.obligations[*idx].make_conjecture();
-                }
-                let sources = of_lemma.iter().copied().map(Source::Obligation).collect();
-                library.add_invariant_with_sources(program, label, sources, &specification.key, lemma);
-            }
-            let mut proof = refinement::prove_by_simulation(program, out, library, index, node, goal, image);
-            library.roll_back(checkpoint);
-            proof.obligations.extend(of_lemma);
-            Some(Alternative { lemma, ..proof })
+            Some(refinement::prove_by_simulation(program, out, library, index, node, goal, image))
         }
         Property::Formula(_) | Property::Liveness(_) | Property::Several(_) => None,
     }

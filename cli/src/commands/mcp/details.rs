@@ -56,7 +56,7 @@ struct TableRow {
     conjunct: String,
     /// The number of its proved cells. There is one cell for `Init` and for each branch, unless it is `implied`.
     n_proved: usize,
-    /// The branches of its open cells. The id of each is `open.BRANCH.CONJUNCT`.
+    /// The branches of its open cells. The id of each is `open.BRANCH.CONJUNCT`, with `Next` for `implied`.
     open: Vec<String>,
     /// The branches with a sampled step that violates it.
     violated: Vec<String>,

@@ -145,7 +145,8 @@ impl Pointwise {
     /// - Conclusion: there is such a function.
     /// - Soundness: take the function that chooses a suitable entry for each member of `A`.
     fn has_function(&self, functions: &Term) -> Term {
-        let (from, to) = (&functions.args[0], &functions.args[1]);
+        let from = &functions.args[0];
+        let to = &functions.args[1];
         let has_entries = binder(Op::Forall, from, |y| binder(Op::Exists, to, |z| self.suits(y, z)));
         and([self.all(&member(&self.key, from)), has_entries])
     }

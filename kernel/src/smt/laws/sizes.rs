@@ -106,7 +106,7 @@ fn change_at_key(filter: &Term, named: &Term) -> Option<Term> {
 /// The members that `[f EXCEPT ![k] = v]` may add to a filter or take from it. That is `k`, unless the filter is of pairs and
 /// applies the function to one component. Then it is `k` paired with the old or the new value.
 fn changed_members(filter: &Term, update: &Term) -> Vec<Term> {
-    let (function, key, value) = (&update.args[0], &update.args[1], &update.args[2]);
+    let [function, key, value] = &update.args[..] else { return Vec::new() };
     let (pair, test) = open_fresh(&filter.args[1]);
     let is_argument = |field: &Term| test.subterms().contains(&apply(update, &apply(&pair, field)));
     if let Op::Set(SetOp::Records(fields)) = &filter.args[0].op

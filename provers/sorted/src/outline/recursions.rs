@@ -1,17 +1,20 @@
 //! States what the prover knows of a recursive definition as the measures and the signatures of the kernel.
 
+use std::collections::BTreeSet;
+
 use confirm::outline::RecursionOutline;
 use lang::sort::Sort;
-use lang::typed::walk::any_reachable;
+use lang::typed::walk::visit_reachable;
 use lang::typed::{Expr, ExprKind, LocalId, Operator, OperatorId, Symbol};
+use untyped::recursion::lambda;
 use vcgen::expr;
-use vcgen::obligation::Source;
+use vcgen::obligation::{ObligationKind, Source};
 use vcgen::print::{in_scope, source_lambda};
 use vcgen::program::{Equation, Recursion};
 
 use super::Reader;
 use super::type_invariants::has_sort;
-use crate::attempt::{Attempt, Finding};
+use crate::attempt::Attempt;
 
 /// Which of the prover's sorts a signature states. The kernel must prove them for each call.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -77,10 +80,9 @@ impl Reader<'_> {
 
     /// Whether some proof assumes that the predicate with this name stays true in a step.
     fn uses_continuity(&self, name: &str) -> bool {
-        let start = format!("continuity:{name}@");
-        self.attempts.values().any(|attempt| {
-            matches!(&attempt.finding, Finding::Proved { core, .. } if core.iter().any(|it| it.starts_with(&start)))
-        })
+        let obligations = &self.decomposition.tree.obligations;
+        let mut used = self.attempts.keys().flat_map(|idx| self.continuity_lemmas(*idx));
+        used.any(|idx| matches!(&obligations[idx].kind, ObligationKind::Continuity { operator, .. } if operator == name))
     }
 
     /// The guard of the equation, the conjunction of some postconditions, and the measure.
@@ -102,7 +104,11 @@ impl Reader<'_> {
         }
 
         let precondition = self.precondition(&self.module.operators[id], equation, measure, sorts);
-        Some([precondition, lambda(&names, &claims), source_lambda(program, &arguments, measure)])
+        Some([
+            precondition,
+            lambda(&names, &conjunction(&claims)),
+            source_lambda(program, &arguments, measure),
+        ])
     }
 
     /// The guard of an equation, with some sorts.
@@ -128,19 +134,18 @@ impl Reader<'_> {
             premises.extend(params.filter_map(|(name, param)| typed(name, &program.local(*param).sort)));
             premises.extend(self.variables_in(&operator.body).filter_map(|it| typed(&it.name, &it.sort)));
         }
-        lambda(&names, &premises)
+        lambda(&names, &conjunction(&premises))
     }
 
     /// The state variables that an expression reads.
     fn variables_in(&self, body: &Expr) -> impl Iterator<Item = &Symbol> {
-        let is_read = move |variable| {
-            any_reachable(
-                self.module,
-                [body],
-                |it| matches!(it.kind, ExprKind::Variable(id, _) if id == variable),
-            )
-        };
-        self.module.variables.iter_enumerated().filter(move |(id, _)| is_read(*id)).map(|(_, symbol)| symbol)
+        let mut read = BTreeSet::new();
+        visit_reachable(self.module, [body], |part| {
+            if let ExprKind::Variable(id, _) = part.kind {
+                read.insert(id);
+            }
+        });
+        read.into_iter().map(|id| &self.module.variables[id])
     }
 }
 
@@ -153,8 +158,6 @@ fn add_operands(term: &Expr, operands: &mut Vec<Expr>) {
     }
 }
 
-/// A conjunction as a formula of a certificate.
-fn lambda(params: &[String], conjuncts: &[String]) -> String {
-    let body = format!("({})", conjuncts.join(r") /\ ("));
-    if params.is_empty() { body } else { format!("LAMBDA {} : {body}", params.join(", ")) }
+fn conjunction(conjuncts: &[String]) -> String {
+    format!("({})", conjuncts.join(r") /\ ("))
 }

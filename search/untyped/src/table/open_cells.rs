@@ -22,6 +22,10 @@ pub const ID_PREFIX: &str = "open.";
 pub struct OpenCell {
     /// Its id, for the user.
     pub id: String,
+    /// The name of its branch in the id.
+    pub action: String,
+    /// The name of its conjunct in the id.
+    pub conjunct: String,
     /// As in [`crate::ProvedGoal::path`].
     pub path: [String; 3],
     /// The name of the theorem that states the conjunct.
@@ -38,7 +42,11 @@ pub struct OpenCell {
 
 /// The id of the cell with this path. The parts into which a conjunct is split share it.
 pub(super) fn id(path: &[String; 3]) -> String {
-    format!("{ID_PREFIX}{}.{}", action(path), path[2].split('#').next().unwrap_or_default())
+    format!("{ID_PREFIX}{}.{}", action(path), conjunct(path))
+}
+
+fn conjunct([_, _, part]: &[String; 3]) -> &str {
+    part.split('#').next().unwrap_or_default()
 }
 
 /// The name of the branch of the cell with this path.
@@ -102,6 +110,8 @@ fn cell(filler: &Filler<'_, '_, '_>, goal: GoalId, names: &Names) -> OpenCell {
     let is_invariant = candidate.formula.level <= Level::State;
     OpenCell {
         id: id(&path),
+        action: action(&path).to_owned(),
+        conjunct: conjunct(&path).to_owned(),
         path,
         theorem: whole_text(candidate),
         waiting: Vec::new(),
