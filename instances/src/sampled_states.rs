@@ -68,8 +68,16 @@ impl SampledStates {
         };
         let mut formulas = Formulas::new(stepper);
         let samples = sampling::Samples::walk(&mut formulas, limits);
+        // Without them, each formula that only a missed action violates would cost the search a failed proof.
+        let rare = if samples.states().len() < limits.n_states {
+            Vec::new()
+        } else {
+            let n_states = limits.n_states / usize::from(FURTHER_DIVISOR);
+            samples.after_missed_actions(&mut formulas, WalkLimits { n_states, ..limits })
+        };
+
         let export = |state: &Vec<Handle>| state.iter().map(|it| formulas.stepper.export(*it)).collect();
-        self.states = samples.states().map(export).collect();
+        self.states = samples.states().chain(&rare).map(export).collect();
     }
 
     fn stepper(&self, predicates: &[String]) -> Option<(Stepper, Vec<Option<usize>>)> {

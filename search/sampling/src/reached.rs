@@ -48,6 +48,12 @@ impl<State: Clone + Eq + Hash> Reached<State> {
         states
     }
 
+    /// The known actions of the path to the state at a position, the last one first.
+    pub(crate) fn actions_to(&self, position: usize) -> impl Iterator<Item = usize> {
+        let positions = std::iter::successors(Some(position), |at| self.origin(*at).parent);
+        positions.filter_map(|at| self.origin(at).action)
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.0.len()
     }

@@ -1,5 +1,6 @@
 //! Collects reachable states by random walks, and finds the violations among them.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use budget::Budget;
@@ -7,7 +8,7 @@ use budget::stop::Stop;
 use checker::{Start, Violation};
 
 use crate::formulas::{Formula, Formulas};
-use crate::{Mutator, PlainSpace, Reached, State, Swarm};
+use crate::{Mutator, PlainSpace, Reached, Space as _, State, Swarm};
 
 /// When the walks end.
 #[derive(Clone, Copy, Debug)]
@@ -36,6 +37,28 @@ impl Samples {
         swarm.grow(limits.n_states, &is_over);
         swarm.complete(limits.n_states, &is_over);
         swarm.into_reached()
+    }
+
+    /// Other states, whose paths have an action that these walks have never taken. Such an action may need many steps in a
+    /// row that each have an alternative, as a commit needs all votes, so the further walks avoid random actions.
+    pub fn after_missed_actions(&self, formulas: &mut Formulas, limits: WalkLimits<'_>) -> Vec<State> {
+        let budget = Budget::new(limits.work);
+        let is_over = || limits.stop.is_set() || budget.is_exhausted();
+        let taken: BTreeSet<usize> = (0..self.len()).filter_map(|at| self.origin(at).action).collect();
+        let mut swarm = Swarm::new(PlainSpace { formulas, constraints: limits.constraints }, 1);
+
+        let mut found = Vec::new();
+        while taken.len() < swarm.space.n_actions()
+            && found.len() < limits.n_states
+            && !swarm.is_saturated()
+            && !is_over()
+        {
+            let n_before = swarm.len();
+            swarm.grow(n_before + 1, &is_over);
+            let is_missed = |at: &usize| swarm.actions_to(*at).any(|action| !taken.contains(&action));
+            found.extend((n_before..swarm.len()).filter(is_missed).map(|at| swarm.state(at).clone()));
+        }
+        found
     }
 
     /// A mutator with their values.

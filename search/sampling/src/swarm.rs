@@ -233,9 +233,7 @@ impl<S: Space> Swarm<S> {
         if let Some(scripts) = &mut self.scripts
             && scripts.get(&action).is_none_or(|known| depth < known.len())
         {
-            let earlier = std::iter::successors(Some(from), |it| self.reached.origin(*it).parent);
-            let mut script: Vec<usize> =
-                [action].into_iter().chain(earlier.filter_map(|it| self.reached.origin(it).action)).collect();
+            let mut script: Vec<usize> = [action].into_iter().chain(self.reached.actions_to(from)).collect();
             script.reverse();
             scripts.insert(action, script);
         }

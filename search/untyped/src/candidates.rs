@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexMap;
+use indexmap::IndexSet;
 use kernel::certificate::{Conjunct, Origin};
 use kernel::check::Checker;
 use kernel::term::Term;
@@ -174,6 +175,19 @@ impl Candidates {
                 None => return last.failure,
             }
         }
+    }
+
+    /// The properties that are not dropped, and what their proofs have used, directly or not. The candidates that only a
+    /// dropped one has used are not among them.
+    pub(crate) fn still_needed(&self) -> IndexSet<usize> {
+        let is_kept = |at: &usize| self.all[*at].failure.is_none();
+        let properties = (0..self.all.len()).filter(|at| self.all[*at].class == Class::Property);
+        let (mut needed, mut n_visited): (IndexSet<usize>, _) = (properties.filter(is_kept).collect(), 0);
+        while let Some(user) = needed.get_index(n_visited).copied() {
+            n_visited += 1;
+            needed.extend(self.all[user].used.iter().copied().filter(is_kept));
+        }
+        needed
     }
 
     pub(crate) fn is_dropped(&self, position: usize) -> bool {

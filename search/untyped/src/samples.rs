@@ -14,11 +14,22 @@ pub trait Samples: Sync {
     fn values(&self, constants: &[String]) -> Vec<Option<Value>>;
 }
 
-/// [`Samples::truths`] for several instances. Beyond the first, only a false value counts.
+/// [`Samples::truths`] for several instances. A predicate must have a value in each, since it may hold vacuously in a
+/// small one, as any formula about three different members of a pair does.
 pub(crate) fn truths(all: &[&dyn Samples], predicates: &[String]) -> impl FnMut(usize) -> Option<bool> {
     let mut tests: Vec<_> = all.iter().map(|it| it.truths(predicates)).collect();
     move |position| {
         let (first, others) = tests.split_first_mut()?;
-        Some(first(position)? && others.iter_mut().all(|test| test(position) != Some(false)))
+        if !first(position)? {
+            return Some(false);
+        }
+        let mut truth = Some(true);
+        for test in others {
+            match test(position) {
+                Some(false) => return Some(false),
+                other => truth = truth.and(other),
+            }
+        }
+        truth
     }
 }

@@ -26,7 +26,8 @@ use crate::{Request, Samples, laws, preconditions, table};
 pub(crate) const BATCH: usize = 6;
 /// The longest chain of preconditions. That of a queue never ends.
 const MAX_DISTANCE: u8 = 8;
-/// How often a goal gets preconditions.
+/// How often a goal of a property gets preconditions. Each further link of a chain has one round less, but at least one, so
+/// that a chain of coincidences is given up before it has taken the whole budget.
 const MAX_ROUNDS: u8 = 3;
 /// The work of resolving further formulas.
 const LOADING: Duration = Duration::from_millis(60);
@@ -321,8 +322,8 @@ impl Search<'_, '_> {
         let Some((samples, names)) = self.samples.as_ref().filter(|_| is_wanted) else { return false };
 
         let (n_rounds, known) = self.candidates.preconditions.get(&goal).cloned().unwrap_or_default();
-        if n_rounds == 0 || (n_rounds < MAX_ROUNDS && known.iter().any(|it| self.candidates.is_dropped(*it)))
-        {
+        let has_rounds = n_rounds + distance <= MAX_ROUNDS;
+        if n_rounds == 0 || (has_rounds && known.iter().any(|it| self.candidates.is_dropped(*it))) {
             let dropped = self
                 .candidates
                 .all

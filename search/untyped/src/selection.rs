@@ -373,12 +373,13 @@ impl Selector<'_> {
     }
 
     /// The conjuncts about the variables of a goal that must be proved anyway: at first those that the other goals of its
-    /// conjunct have used, and then those that any has.
+    /// conjunct have used, and then those that any needed conjunct has.
     fn already_used(&self, goal: GoalId, read: &BTreeSet<usize>, selection: Selection) -> Vec<&Candidate> {
-        let users = self.candidates.all.iter().enumerate().filter(|(at, it)| {
-            *at == goal.conjunct || (selection != Selection::Types && it.failure.is_none())
-        });
-        let used: BTreeSet<&usize> = users.flat_map(|(_, it)| &it.used).collect();
+        let mut users = BTreeSet::from([goal.conjunct]);
+        if selection != Selection::Types {
+            users.extend(self.candidates.still_needed());
+        }
+        let used: BTreeSet<&usize> = users.iter().flat_map(|at| &self.candidates.all[*at].used).collect();
 
         let offered = self.offered(goal).filter(|(at, _)| used.contains(at)).map(|(_, it)| it);
         let is_wanted = |it: &Candidate| match it.class {
