@@ -16,6 +16,7 @@ use tests::inference::{TIME_LIMIT, requested_time_limit, summarize_inference};
 use tests::stripped::{Stripped, strip_invariants};
 use tests::{Setup, files, local_solving, prove, read, read_file, root, specs};
 use verdict::exit::ExitStatus;
+use verdict::gate::Demand;
 
 /// A lock that a process takes in one step.
 const LOCK: &str = r#"---- MODULE Lock ----
@@ -49,7 +50,7 @@ fn run_inference(text: &str, stop: &Stop, time: Duration) -> InferenceResult {
     let decomposed = read("Example.tla", text, &[]);
     assert!(!decomposed.problem.has_errors(), "{:?}", decomposed.problem.diagnostics);
     let solving = Solving { ..local_solving(stop) };
-    infer(&decomposed.problem, &solving, Options { time, ..Options::default() }, &|_| {})
+    infer(&decomposed.problem, &solving, Options { time, ..Options::default() }, Demand::Waived, &|_| {})
         .expect("a property and states")
 }
 
@@ -204,8 +205,9 @@ fn broken_specs_get_traces() {
 /// Returns the inferred conjuncts for a protocol in `infer/`, if they are proved.
 fn conjuncts(name: &str, options: Options) -> Option<Vec<String>> {
     let decomposed = read(name, &read_file(&root().join("tests/infer").join(name)), &[]);
-    let answer = infer(&decomposed.problem, &local_solving(&Stop::default()), options, &|_| {})
-        .expect("a property and states");
+    let answer =
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, &|_| {})
+            .expect("a property and states");
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { return None };
     Some(invariant.conjuncts.into_iter().map(|conjunct| conjunct.text).collect())
 }
@@ -251,8 +253,8 @@ fn the_tutorial_matches_the_inferred_edit() {
         problem::source::read_main(&folder.join("Token.tla"), &problem::source::ProofRequest::default())
             .expect("a file");
     let stop = Stop::default();
-    let answer =
-        infer(&problem, &local_solving(&stop), Options::default(), &|_| {}).expect("a property and states");
+    let answer = infer(&problem, &local_solving(&stop), Options::default(), Demand::Waived, &|_| {})
+        .expect("a property and states");
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(invariant.change.apply(&before), read_file(&folder.join("proved/Token.tla")));
 }
@@ -264,7 +266,8 @@ fn unused_predicates_are_available_to_candidates() {
     let decomposed = read("Example.tla", &LOCK.replace("Mutex ==", guarded), &[]);
     let options = Options { n_literals: 1, ..Options::default() };
     let answer =
-        infer(&decomposed.problem, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, &|_| {})
+            .expect("a property");
 
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(invariant.change.text.contains("Guarded(p)"), "{}", invariant.change.text);
@@ -349,7 +352,8 @@ fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let options = Options { time: Duration::from_secs(45), n_names: 1, n_literals: 2, ..Options::default() };
     let decomposed = read("Example.tla", &text, &[]);
     let answer =
-        infer(&decomposed.problem, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, &|_| {})
+            .expect("a property");
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let lemmas = partial.lemmas.expect("mutual exclusion is proved");
     assert_eq!(lemmas.theorems, ["Safe"]);

@@ -1,15 +1,21 @@
-//! Has the kernel check the proofs of a run: without limits for `--kernel`, and otherwise within a budget and with the
-//! cache. [`verdict::gate`] then decides which proofs count.
+//! The last check of the audit: has the kernel check the proofs of a run, without limits for `--kernel`, and otherwise
+//! within a budget and with the cache. [`verdict::gate`] then decides which proofs count.
+//!
+//! It is no method of the search, because the kernel must be given exactly the assumptions that the report lists. The other
+//! checks decide those.
 
 mod budget;
 mod known;
 pub mod outlines;
 
+use std::collections::BTreeSet;
+
 use ::confirm::outline::Outline;
 use anyhow::Result;
 use audit::assumptions::added_assumptions;
-use audit::run::{Proof, Run, WiderProof};
+use audit::run::Run;
 use kernel::certificate::Certificate;
+use problem::Problem;
 use project::texts::hash_sources;
 use resources::Resources;
 use sorted_prover::solving::Solving;
@@ -20,31 +26,40 @@ use verdict::gate::{Demand, NOT_ATTEMPTED};
 use crate::confirm::budget::default_budget;
 use crate::identity::STAGES;
 
-/// Confirms each proved theorem for its own family, and records the result in the run. The shards of a proof are left
-/// to `merge`, since the kernel checks only whole theorems.
-pub fn confirm(run: &mut Run, demand: Demand, solving: &Solving<'_>) -> Result<()> {
+/// Confirms the proved theorems of one family, and records the result beside its other side checks. The shards of a proof
+/// are left to `merge`, since the kernel checks only whole theorems.
+pub(crate) fn check(run: &mut Run, demand: Demand, solving: &Solving<'_>) -> Result<()> {
     let is_shard = run.proof.as_ref().is_some_and(|it| it.verdicts.is_sharded && it.verdicts.is_partial);
     if demand == Demand::Waived || is_shard {
         return Ok(());
     }
     let kernel = KernelRun { solving, is_required: demand == Demand::Strict };
-    let certificate = kernel.confirm_family(run)?;
-    let Some(Proof { kernel: Some(own), wider, certificates, .. }) = &mut run.proof else { return Ok(()) };
-    certificates.extend(certificate);
-
-    for WiderProof { theorems, only_here, run } in wider.iter_mut() {
-        certificates.extend(kernel.confirm_family(run)?);
-        let of_wider = run.proof.as_ref().and_then(|it| it.kernel.clone()).unwrap_or_default();
-        // A wider proof that is not confirmed is not claimed, if the theorem has another.
-        theorems.retain(|name| only_here.contains(name) || of_wider.confirms(name));
-        for theorem in own.theorems.iter_mut().filter(|it| theorems.contains(&it.name)) {
-            let worst = of_wider.named(&theorem.name).max_by_key(|it| it.outcome.is_err());
-            let outcome = worst.map_or_else(|| Err(NOT_ATTEMPTED.to_owned()), |it| it.outcome.clone());
-            *theorem = TheoremConfirmation::new(&theorem.name, outcome);
-        }
+    if let (Some((certificate, confirmation)), Some(proof)) = (kernel.confirm(run)?, &mut run.proof) {
+        proof.kernel = Some(confirmation);
+        proof.certificates.extend(certificate);
     }
-    wider.retain(|it| !it.theorems.is_empty());
     Ok(())
+}
+
+/// Gives some theorems of a run the kernel's results for a wider family, from which they are reported.
+pub(crate) fn adopt(reported: &mut Run, wider: &Run, theorems: &BTreeSet<String>) {
+    let (Some(proof), Some(other)) = (&mut reported.proof, &wider.proof) else { return };
+    if proof.kernel.is_none() && other.kernel.is_none() {
+        return;
+    }
+    let own = proof.kernel.get_or_insert_default();
+    own.theorems.retain(|it| !theorems.contains(&it.name));
+    own.theorems.extend(
+        other.kernel.iter().flat_map(|it| &it.theorems).filter(|it| theorems.contains(&it.name)).cloned(),
+    );
+    sort_theorems(own, &reported.problem);
+    proof.certificates.extend_from_slice(&other.certificates);
+}
+
+fn sort_theorems(confirmation: &mut Confirmation, problem: &Problem) {
+    confirmation
+        .theorems
+        .sort_by_key(|it| problem.theorems().find(|theorem| problem.facts()[*theorem].name == it.name));
 }
 
 /// How the kernel is run.
@@ -54,12 +69,12 @@ struct KernelRun<'a> {
     is_required: bool,
 }
 
-/// The certificate that a search has found, with the kernel's result; or why there is none.
-type Searched = Result<(Option<Certificate>, Confirmation), String>;
+/// The kernel's result, with the certificate that it has checked, unless the result was known.
+type Confirmed = (Option<Certificate>, Confirmation);
 
 impl KernelRun<'_> {
     /// Confirms the proved theorems of one family. Unless confirmation is required, an error only leaves them unconfirmed.
-    fn confirm_family(&self, run: &mut Run) -> Result<Option<Certificate>> {
+    fn confirm(&self, run: &Run) -> Result<Option<Confirmed>> {
         let proved: Vec<String> =
             proved_theorems(run).into_iter().map(|theorem| run.name(theorem).to_owned()).collect();
         if run.proof.is_none() || (proved.is_empty() && !self.is_required) {
@@ -95,15 +110,10 @@ impl KernelRun<'_> {
         }
 
         confirmation.theorems.retain(|it| self.is_required || proved.contains(&it.name));
-        confirmation
-            .theorems
-            .sort_by_key(|it| run.problem.theorems().find(|theorem| run.name(*theorem) == it.name));
+        sort_theorems(&mut confirmation, &run.problem);
         confirmation.is_required = self.is_required;
         self.search_only_model(run, &mut confirmation);
-        if let Some(proof) = &mut run.proof {
-            proof.kernel = Some(confirmation);
-        }
-        Ok(certificate)
+        Ok(Some((certificate, confirmation)))
     }
 
     /// Marks the unconfirmed properties that a complete search of a model without parameters shows.
@@ -118,8 +128,8 @@ impl KernelRun<'_> {
         }
     }
 
-    /// Searches for a certificate.
-    fn search(&self, run: &Run) -> Result<Searched> {
+    /// Searches for a certificate. The inner error says why there is none.
+    fn search(&self, run: &Run) -> Result<Result<Confirmed, String>> {
         let solving = self.solving;
         let cache = solving.cache.filter(|_| !self.is_required);
         let (entry, confirmed_entry) = (cache_entry(run), confirmed_entry(run));

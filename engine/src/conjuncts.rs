@@ -27,11 +27,13 @@ use sorted_prover::decomposed::{PLAIN, TRAILS};
 use sorted_prover::solving::Solving;
 pub use untyped::table::{Cell, Row, Status};
 use verdict::exit::ExitStatus;
+use verdict::gate::Demand;
 use verdict::theorem::TheoremStatus;
 use verdict::wording::listed;
 
 use self::given::Given;
 pub use self::given::import_choices;
+use crate::confirm;
 use crate::driver::{self, Purpose, Request};
 
 /// The result of judging.
@@ -96,15 +98,17 @@ pub fn judge(
     conjuncts: &[String],
     solving: &Solving<'_>,
 ) -> Result<Judgment> {
-    judge_with(file, loaded, conjuncts, Judging::default(), solving)
+    judge_with(file, loaded, conjuncts, Judging::default(), Demand::Waived, solving)
 }
 
-/// [`judge`] with options. Each counterexample is passed to [`Solving::on_answer`] when it is found.
+/// [`judge`] with options. Each counterexample is passed to [`Solving::on_answer`] when it is found. The `kernel` is asked
+/// only about a success.
 pub fn judge_with(
     file: &Path,
     loaded: &LoadedModule,
     conjuncts: &[String],
     mut judging: Judging,
+    kernel: Demand,
     solving: &Solving<'_>,
 ) -> Result<Judgment> {
     let mut given = Given::new(loaded, conjuncts);
@@ -138,7 +142,7 @@ pub fn judge_with(
 
     judging.conjuncts = given.names().filter(|name| !is_violated(name)).map(str::to_owned).collect();
     let extras = if judging.only.is_some() { TRAILS } else { PLAIN };
-    let request = Request { purpose: Purpose::Judge(judging), ..Request::new(problem, extras) };
+    let request = Request { purpose: Purpose::Judge(judging), kernel, ..Request::new(problem, extras) };
     let report_answer = solving.on_answer;
     let on_answer = |problem: &Problem, judged: &Judged| {
         // What is false without the bounding overrides is judged again with them.
@@ -146,12 +150,18 @@ pub fn judge_with(
             report_answer(problem, &Judged { origin: origin(&judged.name), ..judged.clone() });
         }
     };
-    // Only a success is reported with its scope.
     let finish = |run: &mut Run| {
-        let mut answers = run.proof.iter().flat_map(|proof| proof.findings.answers.values());
-        if violated.is_empty() && answers.all(|it| matches!(it, Answer::Proved(_) | Answer::False(_))) {
-            witnesses::check(run, solving.stop);
+        let is_unbounded = run.problem.model.as_ref().is_some_and(|model| !model.family().dropped.is_empty());
+        let may_succeed = |answer: &Answer| {
+            matches!(answer, Answer::Proved(_)) || (is_unbounded && matches!(answer, Answer::False(_)))
+        };
+        if !violated.is_empty()
+            || !run.proof.iter().flat_map(|proof| proof.findings.answers.values()).all(may_succeed)
+        {
+            return Ok(());
         }
+        witnesses::check(run, solving.stop);
+        confirm::check(run, kernel, solving)
     };
     let run = driver::prove_with(
         request,

@@ -16,12 +16,13 @@ use sorted_prover::decomposed::{Decomposed, Extras, PLAIN};
 use sorted_prover::imported::ImportRun;
 use sorted_prover::search::stored::StoredProof;
 use sorted_prover::solving::Solving;
+use verdict::gate::Demand;
 
 use crate::account::Account;
-use crate::families;
 use crate::kept::ProofFile;
 use crate::search::{self, Terms};
 use crate::strict::prove_strictly;
+use crate::{confirm, families};
 
 /// A problem, and how it is to be attempted.
 #[derive(Debug)]
@@ -32,6 +33,8 @@ pub struct Request {
     pub stored: Option<StoredProof>,
     /// What the run is for.
     pub purpose: Purpose,
+    /// What the kernel must check. By default it is not asked, and then no proof passes the usual gate.
+    pub kernel: Demand,
 }
 
 /// What a run is for. It chooses the methods of the search, and their settings.
@@ -48,7 +51,7 @@ pub enum Purpose {
 
 impl From<Decomposed> for Request {
     fn from(decomposed: Decomposed) -> Self {
-        Self { decomposed, stored: None, purpose: Purpose::Prove }
+        Self { decomposed, stored: None, purpose: Purpose::Prove, kernel: Demand::Waived }
     }
 }
 
@@ -75,6 +78,7 @@ impl Request {
         Self {
             stored: self.stored.clone(),
             purpose: self.purpose.clone(),
+            kernel: self.kernel,
             ..Self::new(problem, self.decomposed.extras)
         }
     }
@@ -89,8 +93,18 @@ impl Request {
 /// Proves the selected theorems of a module, after a brief check of its configured model. An error means that a query could
 /// not be written to a file.
 pub fn prove(request: impl Into<Request>, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    prove_with(request.into(), selection, solving, &|run| witnesses::check(run, solving.stop))
+    let request = request.into();
+    let (demand, is_inference) = (request.kernel, matches!(request.purpose, Purpose::Infer(_)));
+    prove_with(request, selection, solving, &|run| {
+        witnesses::check(run, solving.stop);
+        // `infer` writes its invariants into the module, and reports the proof of that text.
+        let is_superseded = is_inference && run.proof.iter().any(|it| !it.findings.invariants.is_empty());
+        if is_superseded { Ok(()) } else { confirm::check(run, demand, solving) }
+    })
 }
+
+/// The costly checks of the audit, which only the families that are reported get.
+pub(crate) type LastChecks<'a> = &'a dyn Fn(&mut Run) -> Result<()>;
 
 /// [`prove`], which also selects whatever a selected theorem rests on. Which theorems those are shows only in a proof.
 pub fn prove_with_premises(request: Request, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
@@ -125,21 +139,21 @@ pub fn prove_for_study(
     }
 }
 
-/// [`prove`] for callers that do not ask for the scope. No larger size is checked, so no scope is "all sizes".
+/// [`prove`] without the last checks. No scope is "all sizes", and no proof is confirmed.
 pub fn prove_without_witnesses(
     request: impl Into<Request>,
     selection: &Selection,
     solving: &Solving<'_>,
 ) -> Result<Run> {
-    prove_with(request.into(), selection, solving, &|_| {})
+    prove_with(Request { kernel: Demand::Waived, ..request.into() }, selection, solving, &|_| Ok(()))
 }
 
-/// [`prove`], with the last side checks for each run that is reported.
+/// [`prove`], with other last checks.
 pub(crate) fn prove_with(
     request: Request,
     selection: &Selection,
     solving: &Solving<'_>,
-    finish: &dyn Fn(&mut Run),
+    finish: LastChecks<'_>,
 ) -> Result<Run> {
     if !solving.has(Techniques::ASSUMPTIONS) {
         return prove_strictly(request, selection, solving, finish);

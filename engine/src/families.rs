@@ -35,7 +35,8 @@ use verdict::exit::ExitStatus;
 use verdict::obligation::VacuityVerdict;
 
 use crate::account::Account;
-use crate::driver::{Purpose, Request, check_model, prove_family};
+use crate::confirm;
+use crate::driver::{LastChecks, Purpose, Request, check_model, prove_family};
 use crate::kept::{ProofFile, family};
 use crate::schedule::{ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY};
 use crate::search::Terms;
@@ -82,7 +83,7 @@ pub(crate) fn prove(
     selection: &Selection,
     solving: &Solving<'_>,
     withhold: &dyn Fn(&mut Run),
-    finish: &dyn Fn(&mut Run),
+    finish: LastChecks<'_>,
 ) -> Result<Run> {
     let unit = crate::plan::unit(solving);
     let usual =
@@ -118,7 +119,7 @@ pub(crate) fn prove(
         runs.extend(families.prove(configured, Duration::ZERO)?);
     }
 
-    Ok(combine(runs, finish))
+    combine(runs, finish)
 }
 
 /// Whether the overrides would add nothing to the run without them. For `try`, they only refute that a formula is false.
@@ -334,9 +335,15 @@ fn gains_something(run: &Run, theorem: &str) -> bool {
     general().is_some_and(|all| all.iter().any(|name| family.is_free_table(name)))
 }
 
-/// Gives each theorem to the first run that proves it. The run that is reported is the last that has a theorem, and has
-/// attempted all; it holds the others.
-fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
+/// Whether the kernel has been asked about a theorem, and has not confirmed it.
+fn is_unconfirmed(run: &Run, theorem: &str) -> bool {
+    let mut results = run.proof.iter().flat_map(|proof| &proof.kernel).flat_map(|it| it.named(theorem));
+    results.any(|it| it.outcome.is_err())
+}
+
+/// Gives each theorem to the first run that proves it, unless the kernel refuses that proof and a later run has another.
+/// The run that is reported is the last that has a theorem, and has attempted all; it holds the others.
+fn combine(mut runs: Vec<Run>, finish: LastChecks<'_>) -> Result<Run> {
     let (mut owned, mut finished) = (Vec::<BTreeSet<String>>::new(), BTreeSet::new());
     for position in 0..runs.len() {
         let fixed =
@@ -347,11 +354,13 @@ fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
                 && fixed.is_none_or(|it| loses_nothing(&runs[position], it, name))
         });
         if !theorems.is_empty() && finished.insert(position) {
-            finish(&mut runs[position]);
+            finish(&mut runs[position])?;
         }
         if runs[position..].iter().any(|it| !has_free_data(it)) {
             theorems.retain(|name| gains_something(&runs[position], name));
         }
+        let of_later: BTreeSet<String> = runs[position + 1..].iter().flat_map(proved).collect();
+        theorems.retain(|name| !is_unconfirmed(&runs[position], name) || !of_later.contains(name));
         owned.push(&theorems & &proved(&runs[position]));
     }
 
@@ -365,18 +374,19 @@ fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
 
     let mut reported = runs.remove(position);
     if finished.insert(position) {
-        finish(&mut reported);
+        finish(&mut reported)?;
     }
     for (run, theorems) in runs.into_iter().zip(owned).take(position) {
         if !theorems.is_empty() && is_usable(&reported) {
             attach(&mut reported, run, theorems);
         }
     }
-    reported
+    Ok(reported)
 }
 
 /// Adds the proofs of some theorems for a wider family to a run.
 fn attach(reported: &mut Run, run: Run, theorems: BTreeSet<String>) {
+    confirm::adopt(reported, &run, &theorems);
     let (Some(proof), Some(decomposition)) = (&mut reported.proof, &mut reported.decomposition) else {
         return;
     };

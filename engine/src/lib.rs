@@ -1,7 +1,7 @@
 //! The engine: decides which method works on a problem next and for how long, for each family of models.
 //!
 //! ```text
-//! problem ─search→ ledger ─audit→ run ─confirm→ run
+//! problem ─search→ ledger ─audit→ run
 //! ```
 
 mod account;

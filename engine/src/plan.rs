@@ -14,6 +14,7 @@ use sorted_prover::search::stored::StoredProof;
 use sorted_prover::search::strategy::{Effort, Explanation, FirstPass, Strategy, Tactic};
 use sorted_prover::solving::Solving;
 use untyped_prover::induction;
+use verdict::gate::Demand;
 
 use crate::account::Charge;
 use crate::driver::{Purpose, Request};
@@ -36,6 +37,8 @@ pub(crate) struct Plan {
     /// Whether long violating traces are searched for.
     pub(crate) searches_deeply: bool,
     pub(crate) continues_model_check: bool,
+    /// Whether the kernel is to confirm the sorted proofs.
+    pub(crate) is_confirmed: bool,
     /// Whether the caller has given the proof, as a baseline does. Its obligations are then those that are wanted.
     pub(crate) has_recorded_proof: bool,
     /// The work of `infer`, if that is the command.
@@ -97,6 +100,7 @@ impl Plan {
                 && solving.search.is_some()
                 && selection.is_everything()
                 && terms.goals.is_none(),
+            is_confirmed: request.kernel != Demand::Waived,
             has_recorded_proof: request.stored.is_some(),
             inference_time,
             explanation_work: terms.account.total() / 20,

@@ -16,7 +16,7 @@ use sorted_prover::decomposed::lacks_finiteness;
 use sorted_prover::solving::Solving;
 use verdict::theorem::TheoremStatus;
 
-use crate::driver::{Request, prove_without_witnesses};
+use crate::driver::{LastChecks, Request, prove_without_witnesses};
 use crate::families;
 
 /// Proves a module without implicit assumptions. If a theorem fails, a second proof with them finds out which
@@ -25,7 +25,7 @@ pub(crate) fn prove_strictly(
     mut request: Request,
     selection: &Selection,
     solving: &Solving<'_>,
-    finish: &dyn Fn(&mut Run),
+    finish: LastChecks<'_>,
 ) -> Result<Run> {
     let original = request.problem().typed.clone();
     // Analysis has already added the basic assumptions of the configured model.

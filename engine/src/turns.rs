@@ -129,7 +129,7 @@ impl<'a> Turns<'a> {
         self.has_met_watchdog |= cancellation == Some(Cancellation::Watchdog);
         self.has_lacked_memory |= cancellation == Some(Cancellation::Memory);
         self.has_lacked_time |= cancellation == Some(Cancellation::Closing);
-        if self.ledger.has_unconfirmed() {
+        if self.plan.is_confirmed && self.ledger.has_unconfirmed() {
             self.account.await_confirmation();
         }
         if !work.is_zero() || !findings.is_empty() {

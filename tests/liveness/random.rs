@@ -3,10 +3,11 @@
 //!
 //! `PAXPROVE_LIVENESS=N` sets the number of systems.
 
-use budget::stop::Stop;
-use checker::{Options, Outcome};
+use checker::Outcome;
+use engine::driver::Request;
+use engine::options::Options;
 use tests::random_specs::Random;
-use tests::{Setup, local_solving, prove, read};
+use tests::{Setup, prove, read};
 use vcgen::decompose::Approach;
 use verdict::gate::Demand;
 use verdict::theorem::TheoremStatus;
@@ -103,11 +104,11 @@ fn system(choices: &[usize], suffix: &str) -> String {
     format!("{text}Spec{suffix} == {init} /\\ [][{next}]_vars /\\ ({fairness})\nLive{suffix} == {property}\n")
 }
 
-/// Whether the model checker finds a lasso.
-fn has_lasso(text: &str, suffix: &str) -> bool {
+/// Whether the model checker finds a behavior of a specification that violates a property.
+fn has_lasso(text: &str, specification: &str, property: &str) -> bool {
     let decomposed = read("Random.tla", text, &[]);
     let mut sources = decomposed.problem.sources.clone();
-    let config = format!("SPECIFICATION Spec{suffix} PROPERTY Live{suffix} CHECK_DEADLOCK FALSE");
+    let config = format!("SPECIFICATION {specification} PROPERTY {property} CHECK_DEADLOCK FALSE");
     let config = lang::config::parse(sources.add("Random.cfg", config.as_str()), &config).value;
     let model = project::model_check::compile(
         &mut sources,
@@ -116,7 +117,7 @@ fn has_lasso(text: &str, suffix: &str) -> bool {
         &config,
     )
     .expect("a model");
-    match checker::check(&model, &Options::default()).outcome {
+    match checker::check(&model, &checker::Options::default()).outcome {
         Outcome::Complete => false,
         Outcome::Violation(_) => true,
         other @ (Outcome::Stopped(_) | Outcome::EvaluationError(..)) => panic!("{other:?} in\n{text}"),
@@ -125,7 +126,10 @@ fn has_lasso(text: &str, suffix: &str) -> bool {
 
 #[derive(Debug, Default)]
 struct Tally {
+    /// The number of true properties, other than those that are reported as vacuous.
     valid: u64,
+    /// The number of systems that are reported to have no fair behavior.
+    vacuous: u64,
     proved: u64,
     confirmed: u64,
     invalid: u64,
@@ -137,26 +141,32 @@ fn check(seed: u64, tally: &mut Tally) {
     let mut random = Random::new(seed);
     let choices: Vec<usize> = (0..N_CHOICES).map(|_| random.below(840)).collect();
     let module = |variant: &[usize], theorems: &str| {
-        let header =
-            "---- MODULE Random ----\nEXTENDS Integers\nVARIABLES x, b, s\nvars == <<x, b, s>>\nP == 1..2\n";
+        let header = "---- MODULE Random ----\nEXTENDS Integers\nVARIABLES x, b, s\nvars == <<x, b, s>>\nP == 1..2\nNever == []<>(x = 3)\n";
         format!("{header}{}{}{theorems}====\n", system(&choices, "A"), system(variant, "B"))
     };
-    let is_false = has_lasso(&module(&choices, ""), "A");
+    let is_false = has_lasso(&module(&choices, ""), "SpecA", "LiveA");
     let variants = (0..if is_false { 0 } else { 10 }).map(|_| {
         let mut variant = choices.clone();
         variant[random.below(N_CHOICES)] = random.below(840);
         variant
     });
-    let variant = variants.into_iter().find(|variant| has_lasso(&module(variant, ""), "B"));
+    let variant = variants.into_iter().find(|variant| has_lasso(&module(variant, ""), "SpecB", "LiveB"));
     let theorems = "THEOREM A == SpecA => LiveA\n".to_owned()
         + if variant.is_some() { "THEOREM B == SpecB => LiveB\n" } else { "" };
     let text = module(variant.as_ref().unwrap_or(&choices), &theorems);
-    let mut run = prove(read("Random.tla", &text, &[]), &Setup { may_retry: false, ..Setup::default() });
-    engine::confirm::confirm(&mut run, Demand::Usual, &local_solving(&Stop::default())).expect("a solver");
+    let request = Request { kernel: Demand::Usual, ..read("Random.tla", &text, &[]).into() };
+    let work = Options::default().search_time();
+    let run = prove(request, &Setup { search: work, learning: work, ..Setup::default() });
     let is_proved = status(&run, "A") == TheoremStatus::Proved;
     assert!(!(is_proved && is_false), "seed {seed}: `A` is proved, but has a lasso:\n{text}");
+    let is_vacuous = status(&run, "A") == TheoremStatus::Vacuous;
+    assert!(
+        !(is_vacuous && has_lasso(&text, "SpecA", "Never")),
+        "seed {seed}: `A` has a fair behavior:\n{text}"
+    );
+    tally.vacuous += u64::from(is_vacuous);
     tally.invalid += u64::from(is_false);
-    tally.valid += u64::from(!is_false);
+    tally.valid += u64::from(!is_false && !is_vacuous);
     tally.proved += u64::from(is_proved);
     tally.confirmed +=
         u64::from(is_proved && run.proof.iter().flat_map(|it| &it.kernel).any(|it| it.confirms("A")));
@@ -187,5 +197,5 @@ fn no_property_with_a_lasso_is_proved() {
     eprintln!("{tally:?}");
     assert!(tally.invalid > 0 && tally.transplanted > 0, "{tally:?}");
     assert!(10 * tally.confirmed >= 9 * tally.proved, "the kernel confirms too few proofs: {tally:?}");
-    assert!(10 * tally.proved >= 8 * tally.valid, "too few true properties are proved: {tally:?}");
+    assert!(10 * tally.proved >= 9 * tally.valid, "too few true properties are proved: {tally:?}");
 }

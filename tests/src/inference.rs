@@ -32,6 +32,7 @@ pub fn summarize_inference(
         &decomposed.problem,
         &local_solving(&Stop::default()),
         Options { time, ..Options::default() },
+        verdict::gate::Demand::Waived,
         &|_| {},
     ) {
         Ok(answer) => match answer.outcome {

@@ -11,7 +11,6 @@ use describe::Request;
 use describe::baseline::{
     BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_summary, render_write_result,
 };
-use engine::confirm::confirm;
 use engine::driver;
 use problem::select::Selection;
 use problem::written::StepOptions;
@@ -57,7 +56,6 @@ fn write_baselines(args: &Write, style: Style, supervisor: &Supervisor) -> Resul
             (run, _) = prove.run(options.limits.rlimit, found)?;
         }
 
-        confirm(&mut run, request.policy.kernel, &solving)?;
         let verdict = describe::judge(&run, &request);
         let ended = verdict.status();
         let measured =
@@ -113,7 +111,7 @@ fn check_baselines(
                 return Ok(());
             }
         };
-        let (mut run, solving) = prove.run(options.limits.rlimit.or(old.rlimit), old.proof.clone())?;
+        let (run, solving) = prove.run(options.limits.rlimit.or(old.rlimit), old.proof.clone())?;
         if let Some(recorded) =
             old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
         {
@@ -124,7 +122,6 @@ fn check_baselines(
             modules.push(BaselineCheck::without_baseline(prove.file, &problem));
             return Ok(());
         }
-        confirm(&mut run, request.policy.kernel, &solving)?;
         let verdict = describe::judge(&run, &request);
         let outcome = match observe_changes(&run, &old, &solving) {
             Some(new) => {
@@ -185,6 +182,7 @@ fn for_each_module(
     // Unsat cores cached by other runs would change the costs.
     let cache = options.caching.open()?.map(Cache::without_hints);
     let session = session(supervisor, options.options(), cache)?;
+    let kernel = request(options, style).policy.kernel;
     let steps = StepOptions { is_required: options.require_steps, ..StepOptions::default() };
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
@@ -198,7 +196,7 @@ fn for_each_module(
             let problem = problem::source::read_main(file, &input.wanted(&[]))?;
             super::note_ignored_modules(file, &problem.sources, &problem.ast)?;
             driver::prove(
-                driver::Request { stored: Some(stored), ..problem.into() },
+                driver::Request { stored: Some(stored), kernel, ..problem.into() },
                 &Selection::default(),
                 &solving(rlimit),
             )

@@ -95,11 +95,9 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         let text = if is_human { known.summary(reason) + "\n" } else { known.render_json(reason)? };
         Ok(Output { text, status: known.exit() })
     };
-    let mut judgment = supervisor
-        .with_last_report(last_report, || judge_with(&file, &loaded, &conjuncts, judging, &solving))?;
-    if judgment.search_status() == ExitStatus::Proved {
-        engine::confirm::confirm(&mut judgment.run, args.waiver.demand(), &solving)?;
-    }
+    let judgment = supervisor.with_last_report(last_report, || {
+        judge_with(&file, &loaded, &conjuncts, judging, args.waiver.demand(), &solving)
+    })?;
     watcher.finish();
     if let Some(cache) = session.cache() {
         cache.finish_run();

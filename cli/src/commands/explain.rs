@@ -156,6 +156,7 @@ fn find_and_explain(
                 &loaded,
                 &given,
                 judging,
+                verdict::gate::Demand::Waived,
                 &solving,
             )?
             .run

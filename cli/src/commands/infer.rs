@@ -74,11 +74,9 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         return report_model(args, &checked, style);
     }
     let problem = checked.problem;
-    let mut answer = annotate::infer(&problem, &solving, search, &|phase| watcher.start_phase(phase))?;
     let policy = Policy { kernel: args.waiver.demand(), ..Policy::default() };
-    if let Some(run) = answer.proof_run_mut() {
-        engine::confirm::confirm(run, policy.kernel, &solving)?;
-    }
+    let answer =
+        annotate::infer(&problem, &solving, search, policy.kernel, &|phase| watcher.start_phase(phase))?;
     let verdict =
         answer.proof_run().map(|run| describe::judge(run, &Request { policy, ..Request::default() }));
     watcher.finish();

@@ -14,7 +14,6 @@ use audit::run::{Run, search_status};
 use cache::Cache;
 use describe::findings::obligation_counterexample;
 use describe::{Request, judge_all};
-use engine::confirm::confirm;
 use engine::driver;
 use engine::options::Options;
 use engine::saved::{RunParameters, SavedProof, SavedRun};
@@ -327,13 +326,14 @@ pub fn prove_files(
             let on_proof = |theorem: &str| watcher.show_proof(&unnamed.describe(theorem));
             let shown =
                 Solving { resources: Resources { on_proof: &on_proof, ..solving.resources }, ..solving };
-            let request = driver::Request { stored, ..driver::Request::new(problem, extras) };
+            let request = driver::Request {
+                stored,
+                kernel: settings.kernel.unwrap_or(Demand::Waived),
+                ..driver::Request::new(problem, extras)
+            };
             let mut run = driver::prove_with_premises(request, &selection, &shown)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;
-            }
-            if let Some(demand) = settings.kernel {
-                confirm(&mut run, demand, &solving)?;
             }
             known.finish(run);
         }

@@ -32,6 +32,7 @@ use refute::violation::ViolationSearch;
 use sorted_prover::search::stored::StoredProof;
 use sorted_prover::solving::Solving;
 use vcgen::obligation::VacuitySubject;
+use verdict::gate::Demand;
 use verdict::obligation::VacuityVerdict;
 use verdict::theorem::TheoremStatus;
 
@@ -59,15 +60,6 @@ impl InferenceResult {
         match &self.outcome {
             InferenceOutcome::AlreadyProved(run) => Some(run),
             InferenceOutcome::Invariant(found) => Some(&found.run),
-            InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => None,
-        }
-    }
-
-    /// The same, for the kernel to confirm.
-    pub fn proof_run_mut(&mut self) -> Option<&mut Run> {
-        match &mut self.outcome {
-            InferenceOutcome::AlreadyProved(run) => Some(run),
-            InferenceOutcome::Invariant(found) => Some(&mut found.run),
             InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => None,
         }
     }
@@ -105,6 +97,7 @@ pub fn infer(
     problem: &Problem,
     solving: &Solving<'_>,
     options: Options,
+    kernel: Demand,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &problem.typed else { bail!("the module has errors") };
@@ -116,7 +109,7 @@ pub fn infer(
         // The cached proof is the one that `prove` has printed. Other options ask for another one.
         let stored = (options != Options { time: options.time, ..Options::default() }).then(fresh_start);
         driver::prove(
-            Request { purpose: Purpose::Infer(options), stored, ..problem.into() },
+            Request { purpose: Purpose::Infer(options), stored, kernel, ..problem.into() },
             &Selection::default(),
             &solving,
         )
@@ -154,7 +147,8 @@ pub fn infer(
     report_progress("proving the edited module");
     let (change, edited) = edit::add(problem, typed, &premises, Some(&run))?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
-    let second = driver::prove(edited, &selection, &solving.without(Techniques::INFERENCE))?;
+    let request = Request { kernel: if is_complete { kernel } else { Demand::Waived }, ..edited.into() };
+    let second = driver::prove(request, &selection, &solving.without(Techniques::INFERENCE))?;
 
     if is_complete && are_proved(&second, &targets) && are_proved(&second, &change.theorems) {
         let conjuncts = justify::conjuncts(&second, &invariants, &change.theorems, solving.stop);

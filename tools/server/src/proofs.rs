@@ -171,9 +171,9 @@ impl ProofJob {
         };
         let solving =
             Solving { on_counterexample: &on_counterexample, ..self.session.solving(&self.stop, &on_event) };
-        let mut run = engine::driver::prove(problem, &Selection::default(), &solving)?;
         let request = Request { show_all: true, ..Request::default() };
-        engine::confirm::confirm(&mut run, request.policy.kernel, &solving)?;
+        let wanted = engine::driver::Request { kernel: request.policy.kernel, ..problem.into() };
+        let run = engine::driver::prove(wanted, &Selection::default(), &solving)?;
         let verdict = describe::judge(&run, &request);
         if let Some(answers) = self.session.cache() {
             answers.finish_run();
