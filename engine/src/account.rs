@@ -62,6 +62,11 @@ impl Account {
         self.work_left.get()
     }
 
+    /// The work that is kept for the explanation of failures.
+    pub(crate) fn for_explanation(&self) -> Duration {
+        self.total / 20
+    }
+
     /// The processor time after which the watchdog cancels.
     pub(crate) fn time_allowed(&self) -> Duration {
         self.total * WATCHDOG_FACTOR

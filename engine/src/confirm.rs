@@ -119,7 +119,7 @@ impl KernelRun<'_> {
     /// Marks the unconfirmed properties that a complete search of a model without parameters shows.
     fn search_only_model(&self, run: &Run, confirmation: &mut Confirmation) {
         let Some(model) = run.problem.model.as_ref().filter(|_| !self.is_required) else { return };
-        let work = crate::plan::unit(self.solving);
+        let work = crate::schedule::unit(self.solving);
         let names: Vec<String> = confirmation.theorems.iter().map(|it| it.name.clone()).collect();
         for theorem in confirmation.theorems.iter_mut().filter(|it| it.outcome.is_err()) {
             // A theorem of the module may have the name of a property.

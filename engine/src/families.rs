@@ -85,7 +85,7 @@ pub(crate) fn prove(
     withhold: &dyn Fn(&mut Run),
     finish: LastChecks<'_>,
 ) -> Result<Run> {
-    let unit = crate::plan::unit(solving);
+    let unit = crate::schedule::unit(solving);
     let usual =
         if let Purpose::Infer(options) = &request.purpose { options.time } else { unit * ACCOUNT / 100 };
     let has_conjuncts = match request.purpose {

@@ -13,15 +13,19 @@ use problem::ledger::Ledger;
 use problem::method::Method;
 use problem::statement_form::StatementForm;
 use solver::discharge::Round;
+use sorted_prover::answers::Judging;
 use sorted_prover::search::stored::StoredProof;
+use sorted_prover::search::strategy::Strategy;
 use sorted_prover::search::{self as sorted, Goals, Task};
 use sorted_prover::solving::Solving;
 use untyped_prover::induction::{Effort, Inductions, Pass, Reach, TablePass};
 use untyped_prover::written::WrittenSteps;
 
 use crate::account::Charge;
+use crate::driver::Purpose;
+use crate::methods::Methods;
 use crate::model_check::RestOfCheck;
-use crate::plan::{Plan, WrittenProofs};
+use crate::options::DEFAULT_SEARCH;
 use crate::search::Terms;
 use crate::single_steps::SortedOpinion;
 use crate::turns::Turns;
@@ -58,6 +62,11 @@ const NARROWEST_FAMILY: u32 = 25;
 /// Sorted proofs of what the kernel has proved, which show that no term is undefined.
 pub(crate) const DEFINEDNESS: u32 = 20;
 
+/// The work that a share of 100% stands for: `--search`, but at least its default.
+pub(crate) fn unit(solving: &Solving<'_>) -> Duration {
+    solving.learning.max(solving.search).unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()))
+}
+
 /// Whether the stored proof has proved again all that it claims.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Replay {
@@ -67,7 +76,11 @@ pub(crate) enum Replay {
 
 /// The provers of one search, and the turns that they get.
 pub(crate) struct Schedule<'a, 's> {
-    pub(crate) plan: &'a Plan,
+    /// The optional methods that the options and the module leave.
+    pub(crate) methods: Methods,
+    pub(crate) strategy: &'a Strategy,
+    /// Whether the caller has given the proof, as a baseline does. Its obligations are then those that are wanted.
+    pub(crate) has_recorded_proof: bool,
     pub(crate) terms: Terms<'a>,
     pub(crate) solving: &'a Solving<'a>,
     pub(crate) turns: Turns<'a>,
@@ -77,102 +90,168 @@ pub(crate) struct Schedule<'a, 's> {
     pub(crate) model_check: Option<ContinuedCheck<'a>>,
 }
 
-impl Schedule<'_, '_> {
-    /// Runs the schedule, unless the stored proof fails.
-    pub(crate) fn run(&mut self, stored: &StoredProof) -> Result<Replay> {
-        let plan = self.plan;
-        if plan.written_proofs == WrittenProofs::First {
-            self.written_proofs_first()?;
-        }
-        let in_file = self.terms.proof_file.table(self.turns.problem);
-        let is_kept = self.replay_kept_tables()? && (in_file.is_some() || plan.sorted.is_judged);
-        // The kernel has the first turn on the properties of a model, unless there is something to start from.
-        let has_start = !stored.steps.is_empty() || plan.has_recorded_proof || plan.judges_conjuncts();
-        if !has_start {
-            self.give_properties_to_kernel()?;
-        }
-        if self.prove_as_written(stored)? == Replay::Fails {
-            return Ok(Replay::Fails);
-        }
-        if plan.judges_conjuncts() && !is_kept {
-            self.judge_conjuncts()?;
-            self.fill_with_conjectures()?;
-        }
+/// What the turns with which every command begins have found.
+#[derive(Clone, Copy)]
+struct Start {
+    /// Whether the kept tables prove all theorems.
+    is_kept: bool,
+    /// Whether the kernel has yet to have its turn on the properties of the model.
+    is_kernel_due: bool,
+}
 
-        if plan.sorted.is_judged {
-            if !self.sorted.is_closed() {
-                self.sorted(Task::Samples, MORE_SAMPLES)?;
-            }
-            if plan.sorted.judging.keeps_proof {
-                self.turns.free(self.inductions.keeping(in_file))?;
-            }
-        } else if !is_kept || plan.inference_time.is_some() {
-            self.retry_as_written(has_start)?;
-            self.search_for_proofs(stored)?;
+impl Schedule<'_, '_> {
+    /// Runs the turns of a command, unless the stored proof fails.
+    pub(crate) fn run(&mut self, purpose: &Purpose, stored: &StoredProof) -> Result<Replay> {
+        let trusts_cache = matches!(purpose, Purpose::Judge(_));
+        let Some(start) = self.start(stored, trusts_cache)? else { return Ok(Replay::Fails) };
+        match purpose {
+            Purpose::Prove => self.prove(start, stored)?,
+            Purpose::Judge(judging) => self.judge(judging)?,
+            Purpose::Infer(options) => self.infer(start, stored, options.time)?,
         }
         Ok(Replay::Fits)
     }
 
-    /// The search of `prove` and `infer` for what the module does not prove as it is written.
-    fn search_for_proofs(&mut self, stored: &StoredProof) -> Result<()> {
-        let plan = self.plan;
-        // What is open may be false. The first round of the sorted prover comes before the costly searches for a violation,
-        // since it proves most of what that prover can. A quarter of the work is kept for the end.
-        let reserve = self.turns.allowance / 4;
-        self.sorted(Task::LargerInstances(Goals::Safety), LARGER_INSTANCES)?;
-        self.keeping(reserve, |it| it.sorted_round(Goals::Open, FIRST_ROUND, Round::Cheap))?;
-        if plan.searches_deeply && plan.inference_time.is_none() {
+    /// Takes up what the author has written and what earlier runs have kept. Returns `None` if the stored proof fails. The
+    /// tables of a proof file may end the search, and so may those of the cache if it `trusts_cache`.
+    fn start(&mut self, stored: &StoredProof, trusts_cache: bool) -> Result<Option<Start>> {
+        if self.has(Methods::WRITTEN_FIRST) {
+            self.written_proofs_first()?;
+        }
+        let has_file = self.terms.proof_file.table(self.turns.problem).is_some();
+        let is_kept = self.replay_kept_tables()? && (has_file || trusts_cache);
+        // The kernel has the first turn on the properties of a model, unless there is something to start from.
+        let is_kernel_due =
+            !stored.steps.is_empty() || self.has_recorded_proof || self.has(Methods::CONJUNCTS);
+        if !is_kernel_due {
+            self.give_properties_to_kernel()?;
+        }
+        if self.prove_as_written(stored)? == Replay::Fails {
+            return Ok(None);
+        }
+        if self.has(Methods::CONJUNCTS) && !is_kept {
+            self.judge_conjuncts()?;
+            self.fill_with_conjectures()?;
+        }
+        Ok(Some(Start { is_kept, is_kernel_due }))
+    }
+
+    /// The rest of `try`.
+    fn judge(&mut self, judging: &Judging) -> Result<()> {
+        if !self.sorted.is_closed() {
+            self.sorted(Task::Samples, MORE_SAMPLES)?;
+        }
+        if judging.keeps_proof {
+            self.turns.free(self.inductions.keeping(self.terms.proof_file.table(self.turns.problem)))?;
+        }
+        Ok(())
+    }
+
+    /// The rest of `prove`: the search for what the module does not prove as it is written.
+    fn prove(&mut self, start: Start, stored: &StoredProof) -> Result<()> {
+        if start.is_kept {
+            return Ok(());
+        }
+        self.retry_as_written(start.is_kernel_due)?;
+        self.first_round()?;
+        if self.has(Methods::LONG_TRACES) {
             self.sorted(Task::Walks, WALKS)?;
         }
         if self.is_model_violated()? {
             return Ok(());
         }
-        let share = plan.share(SAMPLES).min(self.turns.work_left());
-        self.turns.run(self.sorted.method(Task::SamplesWithoutSorts), share, plan.charge)?;
+        self.sample_without_sorts()?;
+        self.keeping(self.work_for_end(), Self::later_rounds)?;
 
-        if let Some(seconds) = plan.inference_time {
-            self.keeping(reserve.max(seconds / 2), Self::later_rounds)?;
-            self.keeping(reserve, Self::infer_thoroughly)?;
-        } else {
-            self.keeping(reserve, Self::later_rounds)?;
+        self.keeping(self.work_for_report(), |it| {
+            it.take_last_resorts()?;
+            if it.has(Methods::LONG_TRACES) {
+                it.sorted(Task::DeepSearch, DEEP_SEARCH)?;
+            }
+            it.take_up_violated_theorems()
+        })?;
+        self.sorted(Task::NarrowestFamily, NARROWEST_FAMILY)?;
+        self.prepare_report(stored)
+    }
+
+    /// The rest of `infer`, which has this much work. Thorough inference gets half of it.
+    fn infer(&mut self, start: Start, stored: &StoredProof, work: Duration) -> Result<()> {
+        self.retry_as_written(start.is_kernel_due)?;
+        self.first_round()?;
+        if self.is_model_violated()? {
+            return Ok(());
         }
+        self.sample_without_sorts()?;
+        self.keeping(self.work_for_end().max(work / 2), Self::later_rounds)?;
+        self.keeping(self.work_for_end(), Self::infer_thoroughly)?;
 
-        self.keeping(plan.explanation_work + plan.share(NARROWEST_FAMILY), |it| {
-            it.kernel(it.unproved(), Effort::Thorough, KERNEL_LAST)?;
+        self.keeping(self.work_for_report(), |it| {
             it.take_last_resorts()?;
             it.take_up_violated_theorems()
         })?;
         self.sorted(Task::NarrowestFamily, NARROWEST_FAMILY)?;
-        if plan.inference_time.is_some() {
-            self.turns.free(self.sorted.method(Task::PartialInference))?;
-        }
+        self.turns.free(self.sorted.method(Task::PartialInference))?;
+        self.prepare_report(stored)
+    }
+
+    /// What is open may be false. The first round of the sorted prover comes before the costly searches for a violation,
+    /// since it proves most of what that prover can.
+    fn first_round(&mut self) -> Result<()> {
+        self.sorted(Task::LargerInstances(Goals::Safety), LARGER_INSTANCES)?;
+        self.keeping(self.work_for_end(), |it| it.sorted_round(Goals::Open, FIRST_ROUND, Round::Cheap))
+    }
+
+    fn sample_without_sorts(&mut self) -> Result<()> {
+        let share = self.share(SAMPLES).min(self.turns.work_left());
+        self.turns.run(self.sorted.method(Task::SamplesWithoutSorts), share, self.turns.charges.search)
+    }
+
+    /// Shows what the kernel has proved to be well defined, and explains the failures.
+    fn prepare_report(&mut self, stored: &StoredProof) -> Result<()> {
         if !stored.has_untyped_proof() {
             // Otherwise the run that has stored the kernel's proofs has tried this. A baseline without any wants none.
             let share =
-                if plan.has_recorded_proof { self.turns.work_left() } else { plan.share(DEFINEDNESS) };
+                if self.has_recorded_proof { self.turns.work_left() } else { self.share(DEFINEDNESS) };
             self.turns.offer(self.sorted.method(Task::Definedness), share)?;
         }
 
         self.turns.reserve = Duration::ZERO;
-        let allowed = self.turns.work_left().max(plan.explanation_work);
-        self.turns.run(self.sorted.method(Task::Explanation(plan.explanation_work)), allowed, plan.charge)
+        let share = self.terms.account.for_explanation();
+        let allowed = self.turns.work_left().max(share);
+        self.turns.run(self.sorted.method(Task::Explanation(share)), allowed, self.turns.charges.search)
+    }
+
+    /// The work that the rounds leave to the last resorts and the report.
+    fn work_for_end(&self) -> Duration {
+        self.turns.allowance / 4
+    }
+
+    /// The work that the last resorts leave.
+    fn work_for_report(&self) -> Duration {
+        self.terms.account.for_explanation() + self.share(NARROWEST_FAMILY)
+    }
+
+    fn has(&self, methods: Methods) -> bool {
+        self.methods.contains(methods)
+    }
+
+    /// A percentage of `--search`.
+    fn share(&self, percent: u32) -> Duration {
+        unit(self.solving) * percent / 100
     }
 
     /// Checks the written proofs before anything else. Their share applies if they are charged, and not required.
     fn written_proofs_first(&mut self) -> Result<()> {
-        let (plan, opinion) = (self.plan, SortedOpinion(*self.solving));
+        let (charges, opinion) = (self.turns.charges, SortedOpinion(*self.solving));
         let steps = written_steps(self.terms, &opinion);
-        if plan.written_charge == Charge::Nothing || self.solving.steps.is_required {
+        if charges.written == Charge::Nothing || self.solving.steps.is_required {
             self.turns.free(steps)?;
         } else {
-            self.turns.run(
-                steps,
-                plan.share(WRITTEN_STEPS).min(self.turns.work_left()),
-                plan.written_charge,
-            )?;
+            self.turns.run(steps, self.share(WRITTEN_STEPS).min(self.turns.work_left()), charges.written)?;
         }
-        self.turns
-            .free(self.sorted.method(Task::Written { closes_unselected: plan.charge == Charge::WorkAndTime }))
+        self.turns.free(
+            self.sorted.method(Task::Written { closes_unselected: charges.search == Charge::WorkAndTime }),
+        )
     }
 
     fn give_properties_to_kernel(&mut self) -> Result<()> {
@@ -183,7 +262,7 @@ impl Schedule<'_, '_> {
     /// Derives the module's own theorems, and repeats the stored proof.
     fn prove_as_written(&mut self, stored: &StoredProof) -> Result<Replay> {
         self.turns.as_written(self.sorted.method(Task::FirstPass(stored)))?;
-        if self.plan.written_proofs == WrittenProofs::Second {
+        if self.has(Methods::WRITTEN_SECOND) {
             self.turns.as_written(written_steps(self.terms, &SortedOpinion(*self.solving)))?;
             self.turns.as_written(self.sorted.method(Task::WrittenLemmas))?;
         }
@@ -194,9 +273,9 @@ impl Schedule<'_, '_> {
         let n_cancellations = self.turns.n_cancellations;
         self.turns.as_written(self.inductions.replaying(&stored.lemmas().cloned().collect::<Vec<_>>()))?;
 
-        // A plan without a search has nothing better than the stored proof.
+        // A run without a search has nothing better than the stored proof.
         let ledger = &self.turns.ledger;
-        let has_failed = self.plan.sorted.varies_derivations
+        let has_failed = self.strategy.varies_derivations
             && ledger.recalled().keys().any(|theorem| ledger.lacks_proof(*theorem))
             && !self.solving.stop.is_set()
             && self.turns.n_cancellations == n_cancellations;
@@ -210,7 +289,7 @@ impl Schedule<'_, '_> {
             self.give_properties_to_kernel()?;
         }
         self.turns.as_written(self.sorted.method(Task::Counterexamples))?;
-        if !self.plan.has_recorded_proof {
+        if !self.has_recorded_proof {
             let undecided = self.sorted.theorems(Goals::Undecided, &self.turns.ledger);
             self.kernel(undecided, Effort::Stated, KERNEL_STATED)?;
         }
@@ -219,7 +298,8 @@ impl Schedule<'_, '_> {
 
     /// Has the kernel replay the tables of earlier runs, free of charge. Returns whether that proves all theorems.
     fn replay_kept_tables(&mut self) -> Result<bool> {
-        let Some(assumptions) = self.inductions.kept_assumptions().filter(|_| self.plan.fills_tables) else {
+        let Some(assumptions) = self.inductions.kept_assumptions().filter(|_| self.has(Methods::TABLES))
+        else {
             return Ok(false);
         };
         self.turns.free(self.sorted.method(Task::OfferToTables(&assumptions)))?;
@@ -230,14 +310,14 @@ impl Schedule<'_, '_> {
     /// Judges the lemmas, then the conjuncts of each specification together, and then each open theorem alone. `try` and
     /// `prove` both do this, so they agree.
     fn judge_conjuncts(&mut self) -> Result<()> {
-        let (plan, problem) = (self.plan, self.turns.problem);
-        let all = Budget::new(plan.share(CONJUNCTS).min(self.turns.work_left()));
-        let part = |percent| plan.share(percent).min(all.left());
-        let judge = |it: &mut Self, task, share| it.turns.run(it.sorted.method(task), share, plan.charge);
+        let (strategy, problem, charge) = (self.strategy, self.turns.problem, self.turns.charges.search);
+        let all = Budget::new(self.share(CONJUNCTS).min(self.turns.work_left()));
+        let judge = |it: &mut Self, task, share| it.turns.run(it.sorted.method(task), share, charge);
         let is_over =
             |it: &mut Self| it.sorted.is_closed() || it.sorted.is_settled_by_kernel(&it.turns.ledger);
 
-        self.turns.offer(self.sorted.method(Task::Samples), part(SAMPLES))?;
+        let share = self.share(SAMPLES).min(all.left());
+        self.turns.offer(self.sorted.method(Task::Samples), share)?;
         if self.sorted.is_closed() {
             return Ok(());
         }
@@ -247,16 +327,16 @@ impl Schedule<'_, '_> {
                 // There are no samples, so the circuit has the first search for counterexamples.
                 judge(self, Task::Circuit, all.left())?;
             }
-            let stops_at_counterexample = plan.sorted.judging.stops_at_counterexample;
+            let stops_at_counterexample = strategy.judging.stops_at_counterexample;
             self.fill(
                 TablePass { stops_at_counterexample, ..TablePass::new(Reach::Short) },
                 Some(all.left()),
             )?;
             if problem.model.is_some() {
-                let share = plan.share(DIRECTED_SAMPLES).min(self.turns.work_left());
+                let share = self.share(DIRECTED_SAMPLES).min(self.turns.work_left());
                 judge(self, Task::DirectedSamples, share)?;
             }
-            if let Some(named) = &plan.sorted.judging.only {
+            if let Some(named) = &strategy.judging.only {
                 self.fill(TablePass { named: Some(named), ..TablePass::new(Reach::Short) }, None)?;
             }
             if is_over(self) {
@@ -264,7 +344,7 @@ impl Schedule<'_, '_> {
             }
 
             judge(self, Task::Circuit, all.left())?;
-            self.fill(TablePass::new(Reach::Long), Some(plan.share(LONG_ATTEMPTS)))?;
+            self.fill(TablePass::new(Reach::Long), Some(self.share(LONG_ATTEMPTS)))?;
             if is_over(self) {
                 return Ok(());
             }
@@ -296,7 +376,7 @@ impl Schedule<'_, '_> {
     /// Fills the tables of all theorems that are left, such as lemmas, with what the sorted prover has found.
     fn fill_with_conjectures(&mut self) -> Result<()> {
         let pass = TablePass { conjectures: &self.sorted.conjectures(false), ..TablePass::new(Reach::Long) };
-        self.fill_tables_of(self.turns.ledger.unproved().collect(), pass, Some(self.plan.share(TABLE_AGAIN)))
+        self.fill_tables_of(self.turns.ledger.unproved().collect(), pass, Some(self.share(TABLE_AGAIN)))
     }
 
     fn fill_tables_of(
@@ -306,7 +386,7 @@ impl Schedule<'_, '_> {
         share: Option<Duration>,
     ) -> Result<()> {
         let theorems = without_counterexamples(&self.turns.ledger, theorems);
-        if !self.plan.fills_tables || theorems.is_empty() || self.sorted.is_closed() {
+        if !self.has(Methods::TABLES) || theorems.is_empty() || self.sorted.is_closed() {
             return Ok(());
         }
         self.turns.run(self.sorted.method(Task::OfferToTables(&[])), Duration::MAX, Charge::Work)?;
@@ -322,7 +402,7 @@ impl Schedule<'_, '_> {
         let problem = self.turns.problem;
         let mut rest = RestOfCheck { problem, check: &mut self.model_check };
         if rest.is_due(&self.turns.ledger) {
-            self.turns.run(rest, self.plan.sorted.model_check_work, self.plan.charge)?;
+            self.turns.run(rest, self.strategy.model_check_work, self.turns.charges.search)?;
         }
         self.model_check = None;
         let check = problem.model.as_ref().and_then(|model| model.longer_check());
@@ -353,7 +433,7 @@ impl Schedule<'_, '_> {
     fn infer_thoroughly(&mut self) -> Result<()> {
         for divisor in [3, 1] {
             let share = self.turns.work_left() / divisor;
-            if self.plan.searches_deeply {
+            if self.has(Methods::LONG_TRACES) {
                 self.turns.offer(self.sorted.method(Task::DeepSearch), share / 8)?;
             }
             self.turns.offer(self.sorted.method(Task::ThoroughInference), share)?;
@@ -363,14 +443,11 @@ impl Schedule<'_, '_> {
 
     /// The methods that seldom succeed, each once.
     fn take_last_resorts(&mut self) -> Result<()> {
+        self.kernel(self.unproved(), Effort::Thorough, KERNEL_LAST)?;
         // It repeats a model check that was complete, so its cost is known and it is sure to decide.
         self.turns.free(self.sorted.method(Task::CompleteSearch))?;
-        let share = self.plan.share(FULL_ROUND).max(self.turns.work_left() / 2);
-        self.turns.offer(self.sorted.method(Task::FullRound), share)?;
-        if self.plan.searches_deeply && self.plan.inference_time.is_none() {
-            self.sorted(Task::DeepSearch, DEEP_SEARCH)?;
-        }
-        Ok(())
+        let share = self.share(FULL_ROUND).max(self.turns.work_left() / 2);
+        self.turns.offer(self.sorted.method(Task::FullRound), share)
     }
 
     /// Gives one round to the theorems that are violated with other constants, under the assumptions that exclude those. It
@@ -393,7 +470,8 @@ impl Schedule<'_, '_> {
 
     /// Offers the sorted prover a turn.
     fn sorted(&mut self, task: Task<'_>, percent: u32) -> Result<()> {
-        self.turns.offer(self.sorted.method(task), self.plan.share(percent))
+        let share = self.share(percent);
+        self.turns.offer(self.sorted.method(task), share)
     }
 
     /// Has the kernel search for proofs. Its candidates include what the sorted prover has found, and the invariants of a
@@ -403,15 +481,15 @@ impl Schedule<'_, '_> {
         if effort > Effort::Stated {
             conjectures.extend(self.sorted.conjectures(effort == Effort::Thorough));
         }
-        let proposes_clauses = self.plan.untyped.samples_states;
+        let proposes_clauses = self.solving.learning.is_some();
         if !proposes_clauses {
             theorems = without_counterexamples(&self.turns.ledger, theorems);
         }
-        if !self.plan.searches_untyped || theorems.is_empty() {
+        if !self.has(Methods::KERNEL_SEARCH) || theorems.is_empty() {
             return Ok(());
         }
         let (pass, share) =
-            (Pass { effort, conjectures: &conjectures, proposes_clauses }, self.plan.share(percent));
+            (Pass { effort, conjectures: &conjectures, proposes_clauses }, self.share(percent));
         self.turns.offer(self.sorted.method(Task::Offer), share)?;
         self.turns.offer(self.inductions.searching(theorems, pass), share)
     }

@@ -15,8 +15,9 @@ use problem::select::Selection;
 use project::files;
 use resources::query_file_name;
 use sorted_prover::search::stored::StoredProof;
+use sorted_prover::search::strategy::Strategy;
 use sorted_prover::search::{self as sorted, Assignment, Storage};
-use sorted_prover::solving::Solving;
+use sorted_prover::solving::{Solving, Techniques};
 use sorted_prover::unused_predicates::with_synthetic_uses;
 use untyped_prover::induction::Inductions;
 use untyped_prover::written::CheckedProofs;
@@ -25,9 +26,10 @@ use crate::account::Account;
 use crate::cached_proof;
 use crate::driver::{Purpose, Request, prove_import};
 use crate::kept::{self, ProofFile};
-use crate::plan::Plan;
+use crate::methods::Methods;
 use crate::schedule::{Replay, Schedule};
-use crate::turns::Turns;
+use crate::settings;
+use crate::turns::{Charges, Turns};
 
 /// The terms on which one family is searched.
 #[derive(Clone, Copy)]
@@ -49,6 +51,25 @@ pub(crate) struct Terms<'a> {
     pub(crate) written: &'a OnceLock<CheckedProofs>,
 }
 
+impl Terms<'_> {
+    /// Whether the selection has no single obligations.
+    pub(crate) fn has_whole_theorems(&self, problem: &Problem) -> bool {
+        let names: Vec<&str> =
+            problem.theorems().map(|theorem| problem.facts()[theorem].name.as_str()).collect();
+        self.selection.names_only(&names)
+    }
+
+    /// Whether the user has selected obligations or set their budget, and so wants each to get all of it.
+    pub(crate) fn is_exact(&self, problem: &Problem, solving: &Solving<'_>) -> bool {
+        !self.has_whole_theorems(problem) || solving.rlimit.is_some()
+    }
+
+    /// Whether the theorems may get any derivations and budgets.
+    pub(crate) fn is_searched(&self, problem: &Problem, solving: &Solving<'_>) -> bool {
+        !self.is_exact(problem, solving) && solving.has(Techniques::DERIVATIONS)
+    }
+}
+
 /// Searches for proofs, unless the module has errors or the run is canceled. The request gives up its decomposition.
 pub(crate) fn search(
     request: &mut Request,
@@ -60,34 +81,41 @@ pub(crate) fn search(
         request.decomposed.decomposition = None;
     }
     request.decomposed.prepare_search(solving.stop);
-    let plan = &Plan::choose(request, terms, solving);
+    let strategy = &settings::sorted(request, terms, solving);
+    let methods = Methods::of(request, terms, strategy, solving);
     let decomposition = request.decomposed.decomposition.take();
     let problem = request.problem();
     let Some((decomposition, module)) = decomposition.zip(problem.typed.as_ref()) else { return Ok(None) };
 
     let storage = Storage::default();
-    let assignment =
-        Assignment { problem, module, selection: terms.selection, strategy: &plan.sorted, prove_import };
-    let model = problem.model.as_ref().filter(|_| plan.continues_model_check);
+    let assignment = Assignment { problem, module, selection: terms.selection, strategy, prove_import };
+    let model = problem.model.as_ref().filter(|_| methods.contains(Methods::MODEL_CHECK));
+    let charges = Charges::of(request, terms, strategy, solving);
     let mut schedule = Schedule {
-        plan,
+        methods,
+        strategy,
+        has_recorded_proof: request.stored.is_some(),
         terms,
         solving,
-        turns: Turns::new(problem, open_ledger(problem, plan, terms), plan, terms, solving.resources),
+        turns: Turns::new(problem, open_ledger(problem, strategy, terms), charges, terms, solving.resources),
         sorted: sorted::Search::new(assignment, decomposition, &storage, solving),
-        inductions: Inductions::new(plan.untyped.clone(), kept_tables(problem, plan, terms, solving)),
-        model_check: model
-            .and_then(|model| ContinuedCheck::new(model, plan.sorted.model_check_work, solving)),
+        inductions: Inductions::new(
+            settings::untyped(problem, strategy, terms.selection, solving),
+            kept_tables(problem, methods, terms, solving),
+        ),
+        model_check: model.and_then(|model| ContinuedCheck::new(model, strategy.model_check_work, solving)),
     };
 
     let opening = terms.account.clone();
-    if schedule.run(&cached_proof::starting_point(request, terms.selection, solving))? == Replay::Fails {
+    if schedule.run(&request.purpose, &cached_proof::starting_point(request, terms.selection, solving))?
+        == Replay::Fails
+    {
         // A stored proof that does not fit leaves nothing behind, not even its cost.
         terms.account.restore(&opening);
-        schedule.turns.ledger = open_ledger(problem, plan, terms);
+        schedule.turns.ledger = open_ledger(problem, strategy, terms);
         schedule.sorted.restart(&mut schedule.turns.times);
         schedule.inductions.restart();
-        schedule.run(&StoredProof::default())?;
+        schedule.run(&request.purpose, &StoredProof::default())?;
     }
 
     let Schedule { turns, sorted, model_check, .. } = schedule;
@@ -111,9 +139,14 @@ pub(crate) fn search(
 }
 
 /// The tables that a search starts from. Those in the cache are of no use without the conjuncts that they were filled for.
-fn kept_tables(problem: &Problem, plan: &Plan, terms: Terms<'_>, solving: &Solving<'_>) -> Vec<ModuleProof> {
+fn kept_tables(
+    problem: &Problem,
+    methods: Methods,
+    terms: Terms<'_>,
+    solving: &Solving<'_>,
+) -> Vec<ModuleProof> {
     let mut tables = Vec::from_iter(terms.proof_file.table(problem).cloned());
-    if plan.judges_conjuncts() {
+    if methods.contains(Methods::CONJUNCTS) {
         tables.extend(kept::cached_tables(problem, solving));
         tables.extend_from_slice(terms.narrower_tables);
     }
@@ -121,8 +154,8 @@ fn kept_tables(problem: &Problem, plan: &Plan, terms: Terms<'_>, solving: &Solvi
 }
 
 /// A ledger with what other families have settled.
-fn open_ledger(problem: &Problem, plan: &Plan, terms: Terms<'_>) -> Ledger {
-    let mut ledger = Ledger::new(problem, terms.selection, plan.sorted.may_prove_untyped);
+fn open_ledger(problem: &Problem, strategy: &Strategy, terms: Terms<'_>) -> Ledger {
+    let mut ledger = Ledger::new(problem, terms.selection, strategy.may_prove_untyped);
     let is_left_out =
         |theorem: &usize| terms.goals.is_some_and(|goals| !goals.contains(&problem.facts()[*theorem].name));
     let closed = problem.theorems().filter(is_left_out).map(Finding::Closed);

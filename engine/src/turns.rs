@@ -11,11 +11,42 @@ use problem::Problem;
 use problem::ledger::Ledger;
 use problem::method::{Allowance, End, Method, RunLimit, Turn};
 use resources::Resources;
+use sorted_prover::search::strategy::Strategy;
+use sorted_prover::solving::Solving;
+use verdict::gate::Demand;
 use verdict::times::StageTimes;
 
 use crate::account::{Account, Cancellation, Charge};
-use crate::plan::Plan;
+use crate::driver::{Purpose, Request};
 use crate::search::Terms;
+
+/// How the turns of a search are charged, and what they must leave.
+#[derive(Clone, Copy)]
+pub(crate) struct Charges {
+    pub(crate) search: Charge,
+    /// The charge for the obligations that the author has written.
+    pub(crate) written: Charge,
+    /// Whether they leave work for the explanation of failures.
+    awaits_explanation: bool,
+    /// Whether they leave time for the kernel to confirm the sorted proofs.
+    awaits_kernel: bool,
+}
+
+impl Charges {
+    pub(crate) fn of(request: &Request, terms: Terms<'_>, sorted: &Strategy, solving: &Solving<'_>) -> Self {
+        let problem = request.problem();
+        let is_inference = matches!(request.purpose, Purpose::Infer(_));
+        let is_limited = is_inference || !terms.is_exact(problem, solving);
+        let is_all_limited =
+            is_inference || terms.is_all_charged || (problem.model.is_some() && request.stored.is_none());
+        Self {
+            search: if is_limited { Charge::WorkAndTime } else { Charge::Work },
+            written: if is_limited && is_all_limited { Charge::WorkAndTime } else { Charge::Nothing },
+            awaits_explanation: sorted.explanation.is_some(),
+            awaits_kernel: request.kernel != Demand::Waived,
+        }
+    }
+}
 
 /// The ledger of a search, and the work that is left for it.
 #[expect(clippy::struct_excessive_bools, reason = "the limits are independent")]
@@ -31,7 +62,7 @@ pub(crate) struct Turns<'a> {
     pub(crate) is_cut_off: bool,
     /// The number of turns that the watchdog or a shortage of memory or time has canceled.
     pub(crate) n_cancellations: usize,
-    plan: &'a Plan,
+    pub(crate) charges: Charges,
     account: &'a Account,
     for_other_searches: Duration,
     resources: Resources<'a>,
@@ -44,7 +75,7 @@ impl<'a> Turns<'a> {
     pub(crate) fn new(
         problem: &'a Problem,
         ledger: Ledger,
-        plan: &'a Plan,
+        charges: Charges,
         terms: Terms<'a>,
         resources: Resources<'a>,
     ) -> Self {
@@ -53,10 +84,14 @@ impl<'a> Turns<'a> {
             ledger,
             times: problem.times,
             allowance: terms.account.left().saturating_sub(terms.kept),
-            reserve: if plan.sorted.explanation.is_some() { plan.explanation_work } else { Duration::ZERO },
+            reserve: if charges.awaits_explanation {
+                terms.account.for_explanation()
+            } else {
+                Duration::ZERO
+            },
             is_cut_off: false,
             n_cancellations: 0,
-            plan,
+            charges,
             account: terms.account,
             for_other_searches: terms.kept,
             resources,
@@ -84,14 +119,14 @@ impl<'a> Turns<'a> {
         } else if allowed.is_zero() {
             self.is_cut_off = true;
         } else {
-            self.run(method, allowed, self.plan.charge)?;
+            self.run(method, allowed, self.charges.search)?;
         }
         Ok(())
     }
 
     /// Gives a turn to a method that works on what the author has written, or an earlier run has stored.
     pub(crate) fn as_written(&mut self, method: impl Method) -> Result<()> {
-        match self.plan.written_charge {
+        match self.charges.written {
             Charge::Nothing => self.free(method),
             charge @ (Charge::Work | Charge::WorkAndTime) => {
                 self.run(method, self.work_left().saturating_sub(self.allowance / 8), charge)
@@ -129,7 +164,7 @@ impl<'a> Turns<'a> {
         self.has_met_watchdog |= cancellation == Some(Cancellation::Watchdog);
         self.has_lacked_memory |= cancellation == Some(Cancellation::Memory);
         self.has_lacked_time |= cancellation == Some(Cancellation::Closing);
-        if self.plan.is_confirmed && self.ledger.has_unconfirmed() {
+        if self.charges.awaits_kernel && self.ledger.has_unconfirmed() {
             self.account.await_confirmation();
         }
         if !work.is_zero() || !findings.is_empty() {
@@ -152,7 +187,7 @@ impl<'a> Turns<'a> {
 
     /// The limit that has ended the search, if one has.
     pub(crate) fn limit(&self, has_open_goal: bool) -> Option<RunLimit> {
-        let is_spent = self.is_out_of_time() || (self.is_cut_off && self.plan.sorted.explanation.is_some());
+        let is_spent = self.is_out_of_time() || (self.is_cut_off && self.charges.awaits_explanation);
         let reason = self.resources.stop.reason().or(self.has_lacked_memory.then_some(Reason::Memory));
         let of_cache = self.resources.cache.is_some_and(Cache::has_missed).then_some(RunLimit::Cache);
         let of_time = self.has_lacked_time.then_some(RunLimit::Stopped(Reason::Deadline));

@@ -20,7 +20,7 @@ const UNIT_COST: u64 = 2;
 /// The budget for confirming a run, in resource units. It is not taken from the account of the search, since a proof
 /// that is not confirmed does not count.
 pub(super) fn default_budget(run: &Run, solving: &Solving<'_>) -> u64 {
-    let least = Work::KernelUnit.units_in(crate::plan::unit(solving) * SHARE / 100);
+    let least = Work::KernelUnit.units_in(crate::schedule::unit(solving) * SHARE / 100);
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.decomposition) else { return least };
     let attempts = proof.attempts.values();
     let of_queries: u64 =
