@@ -20,6 +20,7 @@ mod picture;
 mod quorums;
 mod random_specs;
 mod reports;
+mod samples;
 mod scale;
 mod search;
 mod second;

@@ -33,3 +33,36 @@ pub(crate) fn truths(all: &[&dyn Samples], predicates: &[String]) -> impl FnMut(
         truth
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// An instance in which every predicate has this truth.
+    struct Uniform(Option<bool>);
+
+    impl Samples for Uniform {
+        fn truths(&self, _: &[String]) -> Box<dyn FnMut(usize) -> Option<bool> + '_> {
+            Box::new(|_| self.0)
+        }
+
+        fn states(&self) -> &[Vec<Value>] {
+            &[]
+        }
+
+        fn values(&self, _: &[String]) -> Vec<Option<Value>> {
+            Vec::new()
+        }
+    }
+
+    #[test]
+    fn a_predicate_is_true_only_if_it_has_a_value_in_each_instance() {
+        let truth = |all: [Option<bool>; 3]| {
+            let instances = all.map(Uniform);
+            truths(&instances.each_ref().map(|it| it as &dyn Samples), &[])(0)
+        };
+        assert_eq!(truth([Some(true), Some(true), Some(true)]), Some(true));
+        assert_eq!(truth([Some(true), None, Some(true)]), None);
+        assert_eq!(truth([Some(true), None, Some(false)]), Some(false));
+    }
+}
