@@ -274,3 +274,26 @@ ASSUME IsFiniteSet(Pair) /\ Cardinality(Pair) = 2
 THEOREM \A a, b, c \in Pair : a = b \/ b = c \/ a = c";
     assert_confirmed("two_members", declarations);
 }
+
+/// Without the override, `Low` is false and `Odd` is not proved, so only `Inv` is reported for the wider family.
+#[test]
+fn try_confirms_a_property_whose_wider_family_is_not_proved_as_a_whole() {
+    let text = r"---- MODULE M ----
+EXTENDS Naturals
+VARIABLES x, y
+Small == 0..3
+Init == x = 0 /\ y = 0
+Next == x' \in Nat /\ y' = x
+Inv == x >= 0
+Low == x <= 3 /\ y <= 3
+Odd == x * x * x # 8 * y * y * y + 100
+====
+";
+    let config = "INIT Init NEXT Next CONSTANT Nat <- Small INVARIANT Inv";
+    let folder = project("gate-wider-family", &[("M.tla", text), ("M.cfg", config)]);
+
+    let (code, text) = run_in(&folder, &["try", "M.tla", "Low", "Odd"]);
+
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains("`Inv` also for this model, without `Nat <- Small`"), "{text}");
+}

@@ -35,6 +35,7 @@ use self::given::Given;
 pub use self::given::import_choices;
 use crate::confirm;
 use crate::driver::{self, Purpose, Request};
+use crate::families::{has_free_data, is_unbounded};
 
 /// The result of judging.
 #[derive(Debug)]
@@ -151,13 +152,7 @@ pub fn judge_with(
         }
     };
     let finish = |run: &mut Run| {
-        let is_unbounded = run.problem.model.as_ref().is_some_and(|model| !model.family().dropped.is_empty());
-        let may_succeed = |answer: &Answer| {
-            matches!(answer, Answer::Proved(_)) || (is_unbounded && matches!(answer, Answer::False(_)))
-        };
-        if !violated.is_empty()
-            || !run.proof.iter().flat_map(|proof| proof.findings.answers.values()).all(may_succeed)
-        {
+        if !violated.is_empty() || !may_be_part_of_success(run) {
             return Ok(());
         }
         witnesses::check(run, solving.stop);
@@ -176,6 +171,17 @@ pub fn judge_with(
     }
     judged.sort_by_key(|it| given.names().position(|name| name == it.name));
     Ok(Judgment { run, judged, given })
+}
+
+/// Whether `try` may succeed with some proofs of this family. Only a success is reported with its scope, and confirmed.
+fn may_be_part_of_success(run: &Run) -> bool {
+    let Some(proof) = &run.proof else { return false };
+    let answers = || proof.findings.answers.values();
+    proof.verdicts.exit() == ExitStatus::Proved
+        || answers().all(|it| matches!(it, Answer::Proved(_)))
+        // Free data is tried only after a success, and a formula that is false without the overrides is judged again.
+        || has_free_data(run)
+        || (is_unbounded(run) && answers().any(Answer::is_false))
 }
 
 pub(crate) fn theorem_name(unit: &ast::Unit) -> Option<&str> {

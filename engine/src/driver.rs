@@ -97,8 +97,10 @@ pub fn prove(request: impl Into<Request>, selection: &Selection, solving: &Solvi
     let (demand, is_inference) = (request.kernel, matches!(request.purpose, Purpose::Infer(_)));
     prove_with(request, selection, solving, &|run| {
         witnesses::check(run, solving.stop);
-        // `infer` writes its invariants into the module, and reports the proof of that text.
-        let is_superseded = is_inference && run.proof.iter().any(|it| !it.findings.invariants.is_empty());
+        // `infer` writes the invariants of the configured family into the module, and reports the proof of that text.
+        let is_superseded = is_inference
+            && !(families::is_unbounded(run) || families::has_free_data(run))
+            && run.proof.iter().any(|it| !it.findings.invariants.is_empty());
         if is_superseded { Ok(()) } else { confirm::check(run, demand, solving) }
     })
 }

@@ -295,7 +295,13 @@ fn family_of_stored(
     Family { is_unbounded, has_free_names, has_free_tables }
 }
 
-fn has_free_data(run: &Run) -> bool {
+/// Whether a run is for a family without the bounding overrides.
+pub(crate) fn is_unbounded(run: &Run) -> bool {
+    run.problem.model.as_ref().is_some_and(|model| !model.family().dropped.is_empty())
+}
+
+/// Whether it is for one with free data.
+pub(crate) fn has_free_data(run: &Run) -> bool {
     run.problem.model.as_ref().is_some_and(|model| model.family().has_free_data())
 }
 

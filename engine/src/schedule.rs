@@ -174,7 +174,7 @@ impl Schedule<'_, '_> {
         self.prepare_report(stored)
     }
 
-    /// The rest of `infer`, which has this much work. Thorough inference gets half of it.
+    /// The rest of `infer`, which has this much work. The rounds leave half of it to thorough inference and the end.
     fn infer(&mut self, start: Start, stored: &StoredProof, work: Duration) -> Result<()> {
         self.retry_as_written(start.is_kernel_due)?;
         self.first_round()?;
