@@ -10,9 +10,10 @@ use crate::ast::{Expr, ExprKind, Module, Name, Unit, UnitKind};
 use crate::print;
 use crate::stack::with_stack_growth;
 
-/// Whether the lines and columns in the messages of assertions are compared.
+/// Whether what changes no step is compared: the lines and columns in the messages of assertions, and the conjunct
+/// `TRUE` of a `skip`.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Positions {
+pub(super) enum Details {
     Compared,
     Ignored,
 }
@@ -27,25 +28,25 @@ pub(super) struct Normalized {
 }
 
 /// The declarations of the written translation, with spans in its text.
-pub(super) fn written_units(source: &Source<'_>, positions: Positions) -> Vec<Normalized> {
+pub(super) fn written_units(source: &Source<'_>, details: Details) -> Vec<Normalized> {
     let text = source.written.clone().map_or("", |written| &source.text[written]);
-    normalize(parse_units(source.file, text).value, positions)
+    normalize(parse_units(source.file, text).value, details)
 }
 
-pub(super) fn normalize(units: Vec<Unit>, positions: Positions) -> Vec<Normalized> {
+pub(super) fn normalize(units: Vec<Unit>, details: Details) -> Vec<Normalized> {
     let normalize_unit = |mut unit: Unit| {
         let mut name = String::new();
         if let UnitKind::Variables(names) = &mut unit.kind {
             names.sort_by(|left, right| left.text.cmp(&right.text));
         } else if let UnitKind::Function(definition) = &mut unit.kind {
             name.clone_from(&definition.name.text);
-            normalize_expr(&mut definition.body, positions);
+            normalize_expr(&mut definition.body, details);
         } else if let UnitKind::Operator(definition) = &mut unit.kind {
             name.clone_from(&definition.name.text);
             if let ("vars", ExprKind::Tuple(items)) = (name.as_str(), definition.body.kind.as_mut()) {
                 items.sort_by_cached_key(print::expr);
             }
-            normalize_expr(&mut definition.body, positions);
+            normalize_expr(&mut definition.body, details);
         }
 
         let span = unit.span;
@@ -63,8 +64,8 @@ pub(super) fn normalize(units: Vec<Unit>, positions: Positions) -> Vec<Normalize
 
 /// Flattens junctions, and puts each operand in exactly one pair of parentheses, so that the printed text
 /// determines the tree.
-fn normalize_expr(expr: &mut Expr, positions: Positions) {
-    flatten(expr, positions);
+fn normalize_expr(expr: &mut Expr, details: Details) {
+    flatten(expr, details);
 
     let mut pending = expr.children_mut();
     while let Some(operand) = pending.pop() {
@@ -76,13 +77,13 @@ fn normalize_expr(expr: &mut Expr, positions: Positions) {
 
 /// Removes parentheses, and turns nested conjunctions or disjunctions into one list of several items.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other expressions keep their form")]
-fn flatten(expr: &mut Expr, positions: Positions) {
-    with_stack_growth(|| expr.children_mut().into_iter().for_each(|child| flatten(child, positions)));
+fn flatten(expr: &mut Expr, details: Details) {
+    with_stack_growth(|| expr.children_mut().into_iter().for_each(|child| flatten(child, details)));
 
     let is_conjunction = match expr.kind.as_mut() {
         ExprKind::Paren(inner) => return *expr = take(inner),
         ExprKind::Str(text)
-            if positions == Positions::Ignored && text.starts_with("Failure of assertion at ") =>
+            if details == Details::Ignored && text.starts_with("Failure of assertion at ") =>
         {
             return text.clear();
         }
@@ -110,6 +111,13 @@ fn flatten(expr: &mut Expr, positions: Positions) {
                 items.append(inner);
             }
             _ => items.push(take(child)),
+        }
+    }
+    let is_skip = |item: &mut Expr| item.children_mut().is_empty() && print::expr(item) == "TRUE";
+    if is_conjunction && details == Details::Ignored {
+        let first_skip = items.extract_if(.., is_skip).reduce(|first, _| first);
+        if items.is_empty() {
+            items.extend(first_skip);
         }
     }
     match &mut items[..] {

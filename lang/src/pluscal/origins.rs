@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use super::compare::{Positions, normalize, written_units};
+use super::compare::{Details, normalize, written_units};
 use super::lexer::span_of;
 use super::options::Options;
 use super::source::Source;
@@ -54,11 +54,11 @@ fn collect_pairs(file: FileId, text: &str) -> Option<Vec<(Span, Span)>> {
     let source = Source::find(file, text)?;
     let start = source.written.as_ref()?.start;
     let mut fresh = Translation::new(&source, &Options { label: true, ..Options::default() }).value?;
-    let expected = normalize(std::mem::take(&mut fresh.units), Positions::Ignored);
+    let expected = normalize(std::mem::take(&mut fresh.units), Details::Ignored);
     let mut expected: BTreeMap<String, Unit> = expected.into_iter().map(|it| (it.key, it.unit)).collect();
 
     let mut pairs = Vec::new();
-    for written in written_units(&source, Positions::Ignored) {
+    for written in written_units(&source, Details::Ignored) {
         let Some(twin) = expected.remove(&written.key) else { continue };
         let in_file = |span: Span| span_of(file, start + span.start as usize..start + span.end as usize);
         let twins = spans(written.unit).into_iter().zip(spans(twin));

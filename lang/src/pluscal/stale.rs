@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::checksum;
-use super::compare::{Normalized, Positions, normalize, written_units};
+use super::compare::{Details, Normalized, normalize, written_units};
 use super::errors::{CHECKSUM, STALE};
 use super::lexer::{span_of, tokenize};
 use super::options::Options;
@@ -91,8 +91,8 @@ fn differs(source: &Source<'_>, recorded: &Range<usize>, checksum: u32) -> bool 
 
 /// The error for the first declaration in which the written translation differs from `fresh`, if any does.
 pub(super) fn first_difference(source: &Source<'_>, mut fresh: Translation) -> Option<Diagnostic> {
-    let expected = normalize(std::mem::take(&mut fresh.units), Positions::Compared);
-    let written = written_units(source, Positions::Compared);
+    let expected = normalize(std::mem::take(&mut fresh.units), Details::Compared);
+    let written = written_units(source, Details::Compared);
     let name = &fresh.name.text;
     if written.is_empty() {
         let message = format!("the PlusCal algorithm `{name}` has no translation in the file");
@@ -129,12 +129,12 @@ fn compare_steps(source: &Source<'_>, fresh: Translation) -> Option<Difference> 
         "Next" => generated.is_next_an_action,
         _ => true,
     };
-    let written = written_units(source, Positions::Ignored);
+    let written = written_units(source, Details::Ignored);
     let written: BTreeMap<&str, &Normalized> = written.iter().map(|it| (it.name.as_str(), it)).collect();
     let words = |text: &str| words(source, text);
 
     let mut difference = None;
-    for expected in normalize(units, Positions::Ignored).into_iter().filter(is_compared) {
+    for expected in normalize(units, Details::Ignored).into_iter().filter(is_compared) {
         let found = written.get(expected.name.as_str());
         if found.is_some_and(|found| found.key == expected.key) {
             continue;
@@ -164,8 +164,8 @@ fn has_same_fairness(source: &Source<'_>, fresh: &Translation) -> bool {
     };
 
     let Some(range) = source.written.clone() else { return true };
-    let written = fairness(&written_units(source, Positions::Ignored), &source.text[range]);
-    let expected = fairness(&normalize(fresh.units.clone(), Positions::Ignored), &fresh.generated.text);
+    let written = fairness(&written_units(source, Details::Ignored), &source.text[range]);
+    let expected = fairness(&normalize(fresh.units.clone(), Details::Ignored), &fresh.generated.text);
     written.is_none() || expected.is_none() || written == expected
 }
 

@@ -1,13 +1,13 @@
 //! Tests of the definitions that each construct and each option yields.
 
 use super::{file, module, translated, translated_with};
-use crate::pluscal::compare::{Normalized, Positions, normalize, written_units};
+use crate::pluscal::compare::{Details, Normalized, normalize, written_units};
 use crate::pluscal::source::Source;
 use crate::pluscal::translation::parse_units;
 use crate::pluscal::{Fairness, Options};
 
 fn units(text: &str) -> Vec<Normalized> {
-    written_units(&Source::find(file(), text).unwrap(), Positions::Compared)
+    written_units(&Source::find(file(), text).unwrap(), Details::Compared)
 }
 
 /// Asserts that a translated file has these declarations, among others.
@@ -17,7 +17,7 @@ fn assert_contains(text: &str, expected: &str) {
     let expected = parse_units(file(), &format!("{:11}{expected}", ""));
     assert_eq!(expected.diagnostics, []);
     let found = units(text);
-    for unit in normalize(expected.value, Positions::Compared) {
+    for unit in normalize(expected.value, Details::Compared) {
         assert!(found.iter().any(|found| found.key == unit.key), "`{}` differs in\n{text}", unit.name);
     }
 }

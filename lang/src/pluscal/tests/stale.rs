@@ -123,6 +123,8 @@ fn an_edit_of_the_translation_is_reported() {
 #[test]
 fn an_edit_that_leaves_the_translation_as_it_is_is_not_stale() {
     assert_eq!(diagnose(&TICK.replace("b: ", "b:+ ")), ["checksum-mismatch at Tick"]);
+    assert_eq!(diagnose(&TICK.replace("x - 1;", "x - 1; skip;")), ["checksum-mismatch at Tick"]);
+    assert_edit(TICK, "x - 1;", "x - 1; await FALSE;", Some("FALSE"));
 }
 
 #[test]
