@@ -9,7 +9,7 @@ use crate::program::Outcome;
 const CAVEATS: [&str; 5] = ["evaluation errors", "never took", "warning: ", "written step", NOT_RUN];
 
 const NOT_RUN: &str = "checks not run";
-/// The exit codes for a false theorem, and for a vacuous one or a dead action.
+/// The exit codes for a false theorem or a deadlock, and for a vacuous one or a dead action.
 const VIOLATED: i32 = 1;
 const VACUOUS: i32 = 7;
 
@@ -17,6 +17,7 @@ const VACUOUS: i32 = 7;
 pub(super) struct Standing {
     exit_code: Option<i32>,
     has_crashed: bool,
+    has_deadlock: bool,
     /// The false or vacuous theorems that are rightly not proved.
     unproved: Vec<String>,
     /// Those that are proved.
@@ -31,6 +32,7 @@ impl Standing {
         Self {
             exit_code: outcome.exit_code,
             has_crashed: outcome.has_crashed(),
+            has_deadlock: outcome.conclusion.contains("VIOLATED: deadlock"),
             unproved,
             accepted,
             caveats: caveats(outcome),
@@ -75,7 +77,7 @@ impl Standing {
             return None;
         }
         if let Some(code) = self.exit_code.filter(|code| *code != 0) {
-            let is_fault = !admits_new_gap || code == VIOLATED;
+            let is_fault = !admits_new_gap || (code == VIOLATED && !self.has_deadlock);
             return is_fault.then(|| format!("the exit code is 0 instead of {code}"));
         }
         if claims_all_sizes(edited) && !self.claims_all_sizes {
