@@ -142,7 +142,7 @@ impl KernelRun<'_> {
             return Ok(Err(STOPPED.to_owned()));
         }
 
-        let mut outlines = outlines::outlines(run, &solving.unwatched())?;
+        let mut outlines = outlines::outlines(run);
         let mut source = run.kernel_source();
         if !self.is_required {
             // `confirm` checks the written proofs of the root module only, so a saved certificate must do without these.

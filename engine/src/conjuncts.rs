@@ -14,7 +14,6 @@ use std::path::Path;
 
 use anyhow::Result;
 use audit::run::Run;
-use audit::scope::witnesses;
 use audit::statuses::checks::Failure;
 use lang::ast::{self, UnitKind};
 use problem::Problem;
@@ -33,9 +32,7 @@ use verdict::wording::listed;
 
 use self::given::Given;
 pub use self::given::import_choices;
-use crate::confirm;
-use crate::driver::{self, Purpose, Request};
-use crate::families::{has_free_data, is_unbounded};
+use crate::driver::{self, LastChecks, Purpose, Request};
 
 /// The result of judging.
 #[derive(Debug)]
@@ -147,23 +144,13 @@ pub fn judge_with(
     let report_answer = solving.on_answer;
     let on_answer = |problem: &Problem, judged: &Judged| {
         // What is false without the bounding overrides is judged again with them.
-        if !judged.answer.is_false() || problem.model.iter().all(|model| model.family().dropped.is_empty()) {
+        if !judged.answer.is_false() || problem.model.iter().all(|model| !model.family().is_unbounded()) {
             report_answer(problem, &Judged { origin: origin(&judged.name), ..judged.clone() });
         }
     };
-    let finish = |run: &mut Run| {
-        if !violated.is_empty() || !may_be_part_of_success(run) {
-            return Ok(());
-        }
-        witnesses::check(run, solving.stop);
-        confirm::check(run, kernel, solving)
-    };
-    let run = driver::prove_with(
-        request,
-        &Selection::default(),
-        &Solving { on_answer: &on_answer, ..*solving },
-        &finish,
-    )?;
+    let last_checks = if violated.is_empty() { LastChecks::Due } else { LastChecks::Skipped };
+    let solving = Solving { on_answer: &on_answer, ..*solving };
+    let run = driver::prove_with(request, &Selection::default(), &solving, last_checks)?;
 
     let mut judged = answers(&run, &origin);
     if run.proof.is_some() {
@@ -171,17 +158,6 @@ pub fn judge_with(
     }
     judged.sort_by_key(|it| given.names().position(|name| name == it.name));
     Ok(Judgment { run, judged, given })
-}
-
-/// Whether `try` may succeed with some proofs of this family. Only a success is reported with its scope, and confirmed.
-fn may_be_part_of_success(run: &Run) -> bool {
-    let Some(proof) = &run.proof else { return false };
-    let answers = || proof.findings.answers.values();
-    proof.verdicts.exit() == ExitStatus::Proved
-        || answers().all(|it| matches!(it, Answer::Proved(_)))
-        // Free data is tried only after a success, and a formula that is false without the overrides is judged again.
-        || has_free_data(run)
-        || (is_unbounded(run) && answers().any(Answer::is_false))
 }
 
 pub(crate) fn theorem_name(unit: &ast::Unit) -> Option<&str> {

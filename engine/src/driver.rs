@@ -1,13 +1,11 @@
 //! Proves a problem: checks its model briefly, and has each of its families searched and audited.
 
-use sorted_prover::solving::Techniques;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::Result;
 use audit::model::outcome::ModelOutcome;
 use audit::run::Run;
-use audit::scope::witnesses;
 use problem::Problem;
 use problem::select::Selection;
 use resources::usage::timed;
@@ -15,7 +13,7 @@ use sorted_prover::answers::Judging;
 use sorted_prover::decomposed::{Decomposed, Extras, PLAIN};
 use sorted_prover::imported::ImportRun;
 use sorted_prover::search::stored::StoredProof;
-use sorted_prover::solving::Solving;
+use sorted_prover::solving::{Solving, Techniques};
 use verdict::gate::Demand;
 
 use crate::account::Account;
@@ -93,20 +91,16 @@ impl Request {
 /// Proves the selected theorems of a module, after a brief check of its configured model. An error means that a query could
 /// not be written to a file.
 pub fn prove(request: impl Into<Request>, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let request = request.into();
-    let (demand, is_inference) = (request.kernel, matches!(request.purpose, Purpose::Infer(_)));
-    prove_with(request, selection, solving, &|run| {
-        witnesses::check(run, solving.stop);
-        // `infer` writes the invariants of the configured family into the module, and reports the proof of that text.
-        let is_superseded = is_inference
-            && !(families::is_unbounded(run) || families::has_free_data(run))
-            && run.proof.iter().any(|it| !it.findings.invariants.is_empty());
-        if is_superseded { Ok(()) } else { confirm::check(run, demand, solving) }
-    })
+    prove_with(request.into(), selection, solving, LastChecks::Due)
 }
 
-/// The costly checks of the audit, which only the families that are reported get.
-pub(crate) type LastChecks<'a> = &'a dyn Fn(&mut Run) -> Result<()>;
+/// Whether the families that are reported get the costly checks of the audit: witnesses for their scope, and the kernel's
+/// confirmation.
+#[derive(Clone, Copy)]
+pub(crate) enum LastChecks {
+    Due,
+    Skipped,
+}
 
 /// [`prove`], which also selects whatever a selected theorem rests on. Which theorems those are shows only in a proof.
 pub fn prove_with_premises(request: Request, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
@@ -142,25 +136,25 @@ pub fn prove_for_study(
 }
 
 /// [`prove`] without the last checks. No scope is "all sizes", and no proof is confirmed.
-pub fn prove_without_witnesses(
+pub fn prove_without_last_checks(
     request: impl Into<Request>,
     selection: &Selection,
     solving: &Solving<'_>,
 ) -> Result<Run> {
-    prove_with(Request { kernel: Demand::Waived, ..request.into() }, selection, solving, &|_| Ok(()))
+    prove_with(Request { kernel: Demand::Waived, ..request.into() }, selection, solving, LastChecks::Skipped)
 }
 
-/// [`prove`], with other last checks.
+/// [`prove`], with or without the last checks.
 pub(crate) fn prove_with(
     request: Request,
     selection: &Selection,
     solving: &Solving<'_>,
-    finish: LastChecks<'_>,
+    last_checks: LastChecks,
 ) -> Result<Run> {
     if !solving.has(Techniques::ASSUMPTIONS) {
-        return prove_strictly(request, selection, solving, finish);
+        return prove_strictly(request, selection, solving, last_checks);
     }
-    families::prove(request, selection, solving, &|_| {}, finish)
+    families::prove(request, selection, solving, &|_| {}, last_checks)
 }
 
 /// Proves a module without a configuration within this much work, whatever its author has written.
@@ -181,7 +175,7 @@ pub(crate) fn prove_within(problem: Problem, work: Duration, solving: &Solving<'
 
 /// Proves a module whose theorems another uses.
 pub(crate) fn prove_import(problem: Problem, solving: &Solving<'_>) -> Result<Option<ImportRun>> {
-    let run = prove_without_witnesses(problem, Selection::everything(), solving)?;
+    let run = prove_without_last_checks(problem, Selection::everything(), solving)?;
     let (Some(proof), Some(typed)) = (&run.proof, &run.problem.typed) else { return Ok(None) };
     // A written proof may use an assumption that sort inference ignores. No instance would have to prove that.
     let mut written = run.ledger.written().into_iter().flat_map(|written| written.theorems.values());
@@ -194,6 +188,7 @@ pub(crate) fn prove_import(problem: Problem, solving: &Solving<'_>) -> Result<Op
         proved: run.proved_theorems().collect(),
         costs: audit::run::needed(proof).iter().map(|idx| proof.attempts[idx].rlimit).collect(),
         internal: proof.verdicts.internal.clone(),
+        outlines: confirm::outlines::of_import(&run),
     }))
 }
 

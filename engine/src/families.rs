@@ -10,15 +10,15 @@
 //! model, so `prove` tries it only if the model check has explored all states of that model, or if `try` has kept a table
 //! for it.
 
-use sorted_prover::solving::Techniques;
+mod combination;
+
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::Result;
 use audit::model::outcome::ModelOutcome;
-use audit::run::{Run, WiderProof, search_status};
-use audit::scope::Scopes;
+use audit::run::{Run, search_status};
 use instances::{CheckEnd, ConfiguredModel};
 use kernel::certificate::{Family, ModuleProof};
 use lang::diag::Severity;
@@ -27,15 +27,14 @@ use problem::conjuncts::has_saved_conjuncts;
 use problem::select::Selection;
 use problem::source::Source;
 use sorted_prover::answers::Answer;
-use sorted_prover::search::INFERENCE;
 use sorted_prover::search::stored::StoredProof;
-use sorted_prover::solving::Solving;
+use sorted_prover::solving::{Solving, Techniques};
 use untyped_prover::written::CheckedProofs;
 use verdict::exit::ExitStatus;
 use verdict::obligation::VacuityVerdict;
 
+use self::combination::combine;
 use crate::account::Account;
-use crate::confirm;
 use crate::driver::{LastChecks, Purpose, Request, check_model, prove_family};
 use crate::kept::{ProofFile, family};
 use crate::schedule::{ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY};
@@ -77,13 +76,13 @@ struct Narrower {
 }
 
 /// Checks the configured model briefly, and proves its families. `withhold` takes implicit assumptions from each
-/// run, and `finish` applies the last side checks to each that is reported.
+/// run.
 pub(crate) fn prove(
     mut request: Request,
     selection: &Selection,
     solving: &Solving<'_>,
     withhold: &dyn Fn(&mut Run),
-    finish: LastChecks<'_>,
+    last_checks: LastChecks,
 ) -> Result<Run> {
     let unit = crate::schedule::unit(solving);
     let usual =
@@ -119,7 +118,7 @@ pub(crate) fn prove(
         runs.extend(families.prove(configured, Duration::ZERO)?);
     }
 
-    combine(runs, finish)
+    combine(runs, &families.original, last_checks, solving)
 }
 
 /// Whether the overrides would add nothing to the run without them. For `try`, they only refute that a formula is false.
@@ -167,9 +166,9 @@ impl Families<'_> {
     fn without_bounds(&self, configured: &Checked) -> Option<Checked> {
         let (model, check) =
             (configured.request.problem().model.as_ref()?, &configured.outcome.as_ref()?.check);
-        let is_judged = matches!(self.original.purpose, Purpose::Judge(_))
+        let has_conjuncts = matches!(self.original.purpose, Purpose::Judge(_))
             || self.proof_file.families().any(|it| it.is_unbounded);
-        let is_checked = check.end == CheckEnd::Complete || (check.has_passed() && is_judged);
+        let is_checked = check.end == CheckEnd::Complete || (check.has_passed() && has_conjuncts);
         let is_wanted = !self.is_prescribed()
             || self.recorded().iter().any(|it| it.is_unbounded)
             || self.stored().any(StoredProof::is_empty);
@@ -281,7 +280,7 @@ impl Families<'_> {
 
         (self.withhold)(&mut run);
         if let Some((proof, model)) = run.proof.as_mut().zip(model) {
-            proof.stored.is_unbounded = !model.family().dropped.is_empty();
+            proof.stored.is_unbounded = model.family().is_unbounded();
             proof.stored.has_free_names = model.family().has_free_names;
             proof.stored.has_free_tables = model.family().has_free_tables;
         }
@@ -293,16 +292,6 @@ fn family_of_stored(
     &StoredProof { is_unbounded, has_free_names, has_free_tables, .. }: &StoredProof,
 ) -> Family {
     Family { is_unbounded, has_free_names, has_free_tables }
-}
-
-/// Whether a run is for a family without the bounding overrides.
-pub(crate) fn is_unbounded(run: &Run) -> bool {
-    run.problem.model.as_ref().is_some_and(|model| !model.family().dropped.is_empty())
-}
-
-/// Whether it is for one with free data.
-pub(crate) fn has_free_data(run: &Run) -> bool {
-    run.problem.model.as_ref().is_some_and(|model| model.family().has_free_data())
 }
 
 /// Whether a run has found nothing worse than theorems without a proof.
@@ -324,90 +313,4 @@ fn proved(run: &Run) -> BTreeSet<String> {
     };
     // A theorem of the module may have the name of a property.
     &names(true) - &names(false)
-}
-
-/// Whether the proof of a theorem with free data limits no parameter that the one with fixed data leaves general.
-fn loses_nothing(free: &Run, fixed: &Run, theorem: &str) -> bool {
-    let general = |run: &Run| Some(Scopes::of(run)?.general_parameters(run.fact_of(theorem)?));
-    general(fixed).zip(general(free)).is_some_and(|(fixed, free)| fixed.is_subset(&free))
-}
-
-/// Whether a finished run that frees only tables shows a theorem for any value of one of them. The assumptions or the
-/// specification may force the configured value, and the theorem need not mention a table at all.
-fn gains_something(run: &Run, theorem: &str) -> bool {
-    let family = run.problem.model.as_ref().map(ConfiguredModel::family);
-    let Some(family) = family.filter(|it| it.has_free_tables && !it.has_free_names) else { return true };
-    let general = || Some(Scopes::of(run)?.confirmed_parameters(run.fact_of(theorem)?));
-    general().is_some_and(|all| all.iter().any(|name| family.is_free_table(name)))
-}
-
-/// Whether the kernel has been asked about a theorem, and has not confirmed it.
-fn is_unconfirmed(run: &Run, theorem: &str) -> bool {
-    let mut results = run.proof.iter().flat_map(|proof| &proof.kernel).flat_map(|it| it.named(theorem));
-    results.any(|it| it.outcome.is_err())
-}
-
-/// Gives each theorem to the first run that proves it, unless the kernel refuses that proof and a later run has another.
-/// The run that is reported is the last that has a theorem, and has attempted all; it holds the others.
-fn combine(mut runs: Vec<Run>, finish: LastChecks<'_>) -> Result<Run> {
-    let (mut owned, mut finished) = (Vec::<BTreeSet<String>>::new(), BTreeSet::new());
-    for position in 0..runs.len() {
-        let fixed =
-            runs[position..].iter().find(|it| !has_free_data(it)).filter(|_| has_free_data(&runs[position]));
-        let mut theorems = proved(&runs[position]);
-        theorems.retain(|name| {
-            owned.iter().all(|it| !it.contains(name))
-                && fixed.is_none_or(|it| loses_nothing(&runs[position], it, name))
-        });
-        if !theorems.is_empty() && finished.insert(position) {
-            finish(&mut runs[position])?;
-        }
-        if runs[position..].iter().any(|it| !has_free_data(it)) {
-            theorems.retain(|name| gains_something(&runs[position], name));
-        }
-        let of_later: BTreeSet<String> = runs[position + 1..].iter().flat_map(proved).collect();
-        theorems.retain(|name| !is_unconfirmed(&runs[position], name) || !of_later.contains(name));
-        owned.push(&theorems & &proved(&runs[position]));
-    }
-
-    let last = runs.len() - 1;
-    let position =
-        owned.iter().rposition(|it| !it.is_empty()).filter(|_| is_usable(&runs[last])).unwrap_or(last);
-    let is_complete = |run: &Run| !has_free_data(run) || search_status(run) == ExitStatus::Proved;
-    // What `try` calls false without the overrides may hold with them.
-    let is_rejudged = runs[last].judging.is_some() && search_status(&runs[position]) != ExitStatus::Proved;
-    let position = (position..last).find(|at| !is_rejudged && is_complete(&runs[*at])).unwrap_or(last);
-
-    let mut reported = runs.remove(position);
-    if finished.insert(position) {
-        finish(&mut reported)?;
-    }
-    for (run, theorems) in runs.into_iter().zip(owned).take(position) {
-        if !theorems.is_empty() && is_usable(&reported) {
-            attach(&mut reported, run, theorems);
-        }
-    }
-    Ok(reported)
-}
-
-/// Adds the proofs of some theorems for a wider family to a run.
-fn attach(reported: &mut Run, run: Run, theorems: BTreeSet<String>) {
-    confirm::adopt(reported, &run, &theorems);
-    let (Some(proof), Some(decomposition)) = (&mut reported.proof, &mut reported.decomposition) else {
-        return;
-    };
-    let (Some(other), Some(of_other)) = (&run.proof, &run.decomposition) else { return };
-
-    let only_here = proof.verdicts.adopt(&decomposition.tree, (&other.verdicts, &of_other.tree), &theorems);
-    for plan in decomposition.tree.theorems.iter().filter(|plan| only_here.contains(&plan.name)) {
-        reported.model.iter_mut().for_each(|outcome| outcome.retract_failure(plan));
-    }
-    let notes = &mut decomposition.tree.notes;
-    for note in of_other.tree.notes.iter().filter(|it| !only_here.is_empty() && !it.starts_with(INFERENCE)) {
-        notes.extend((!notes.contains(note)).then(|| note.clone()));
-    }
-
-    proof.limit.take_if(|_| proof.verdicts.is_verified());
-    proof.stored.wider.push(other.stored.clone());
-    proof.wider.push(WiderProof { theorems, only_here, run });
 }

@@ -63,7 +63,7 @@ pub fn path(problem: &Problem) -> PathBuf {
 /// The family of a model, as a certificate records it.
 pub(crate) fn family(model: Option<&ConfiguredModel>) -> Family {
     model.map(ConfiguredModel::family).map_or_default(|family| Family {
-        is_unbounded: !family.dropped.is_empty(),
+        is_unbounded: family.is_unbounded(),
         has_free_names: family.has_free_names,
         has_free_tables: family.has_free_tables,
     })

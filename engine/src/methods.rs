@@ -34,19 +34,20 @@ impl Methods {
     /// The methods of a search in which the `sorted` prover has these settings.
     pub(crate) fn of(request: &Request, terms: Terms<'_>, sorted: &Strategy, solving: &Solving<'_>) -> Self {
         let is_searched = terms.is_searched(request.problem(), solving);
+        let is_judged = request.purpose.judging().is_some();
         let may_refute = sorted.varies_derivations && solving.search.is_some();
         // A selection asks about particular obligations, whatever the model does.
         let is_about_model = terms.selection.is_everything() && terms.goals.is_none();
 
         let mut methods = Self::for_written_proofs(request, terms, sorted, solving);
         methods.set(Self::KERNEL_SEARCH, sorted.may_prove_untyped && is_searched);
-        methods.set(Self::TABLES, sorted.may_prove_untyped && (is_searched || sorted.is_judged));
-        methods.set(Self::CONJUNCTS, sorted.is_judged || !sorted.saved_conjuncts.is_empty());
+        methods.set(Self::TABLES, sorted.may_prove_untyped && (is_searched || is_judged));
+        methods.set(Self::CONJUNCTS, is_judged || !sorted.saved_conjuncts.is_empty());
         methods.set(
             Self::LONG_TRACES,
             may_refute && solving.has(Techniques::INFERENCE) && solving.learning.is_some(),
         );
-        methods.set(Self::MODEL_CHECK, may_refute && is_about_model && !sorted.is_judged);
+        methods.set(Self::MODEL_CHECK, may_refute && is_about_model && !is_judged);
         methods
     }
 

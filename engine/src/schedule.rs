@@ -242,7 +242,8 @@ impl Schedule<'_, '_> {
 
     /// Checks the written proofs before anything else. Their share applies if they are charged, and not required.
     fn written_proofs_first(&mut self) -> Result<()> {
-        let (charges, opinion) = (self.turns.charges, SortedOpinion(*self.solving));
+        let charges = self.turns.charges;
+        let opinion = SortedOpinion(*self.solving);
         let steps = written_steps(self.terms, &opinion);
         if charges.written == Charge::Nothing || self.solving.steps.is_required {
             self.turns.free(steps)?;
@@ -310,7 +311,9 @@ impl Schedule<'_, '_> {
     /// Judges the lemmas, then the conjuncts of each specification together, and then each open theorem alone. `try` and
     /// `prove` both do this, so they agree.
     fn judge_conjuncts(&mut self) -> Result<()> {
-        let (strategy, problem, charge) = (self.strategy, self.turns.problem, self.turns.charges.search);
+        let strategy = self.strategy;
+        let problem = self.turns.problem;
+        let charge = self.turns.charges.search;
         let all = Budget::new(self.share(CONJUNCTS).min(self.turns.work_left()));
         let judge = |it: &mut Self, task, share| it.turns.run(it.sorted.method(task), share, charge);
         let is_over =
@@ -488,8 +491,8 @@ impl Schedule<'_, '_> {
         if !self.has(Methods::KERNEL_SEARCH) || theorems.is_empty() {
             return Ok(());
         }
-        let (pass, share) =
-            (Pass { effort, conjectures: &conjectures, proposes_clauses }, self.share(percent));
+        let pass = Pass { effort, conjectures: &conjectures, proposes_clauses };
+        let share = self.share(percent);
         self.turns.offer(self.sorted.method(Task::Offer), share)?;
         self.turns.offer(self.inductions.searching(theorems, pass), share)
     }

@@ -34,9 +34,12 @@ pub(crate) fn untyped(
 
 /// The settings of the sorted prover.
 pub(crate) fn sorted(request: &Request, terms: Terms<'_>, solving: &Solving<'_>) -> Strategy {
-    let (problem, extras) = (request.problem(), request.decomposed.extras);
+    let problem = request.problem();
+    let extras = request.decomposed.extras;
+    let is_judged = request.purpose.judging().is_some();
     let is_searched = terms.is_searched(problem, solving);
     let is_sharded = terms.selection.is_sharded();
+    let varies_derivations = solving.has(Techniques::DERIVATIONS) && !is_sharded;
     let mut strategy = Strategy {
         first_pass: FirstPass::All,
         first_effort: Effort { round: Full, stops_at_failure: false },
@@ -55,7 +58,7 @@ pub(crate) fn sorted(request: &Request, terms: Terms<'_>, solving: &Solving<'_>)
             (true, false) => Strength::Relations,
             (true, true) => Strength::Conditions,
         },
-        varies_derivations: solving.has(Techniques::DERIVATIONS) && !is_sharded,
+        varies_derivations,
         adds_invariants: solving.has(Techniques::INFERENCE),
         sampling: (solving.has(Techniques::INFERENCE) && solving.learning.is_some())
             .then(infer::Options::default),
@@ -64,20 +67,21 @@ pub(crate) fn sorted(request: &Request, terms: Terms<'_>, solving: &Solving<'_>)
             && !solving.cache.is_some_and(Cache::is_enforced)
             && (extras.trails || !extras.rechecks),
         searches_liveness: solving.has(Techniques::DERIVATIONS),
-        is_judged: request.purpose.judging().is_some(),
+        proves_by_model_check: varies_derivations && !is_judged,
+        gives_answers: is_judged,
         judging: request.purpose.judging().cloned().unwrap_or_default(),
         saved_conjuncts: Vec::new(),
     };
-    if is_searched && solving.has(Techniques::INFERENCE) && !strategy.is_judged {
+    if is_searched && solving.has(Techniques::INFERENCE) && !is_judged {
         strategy.saved_conjuncts = saved_conjuncts(&problem.ast);
     }
 
     let is_bare_model = problem.model.is_some() && is_searched && !request.decomposed.has_hints();
-    if strategy.is_judged || !strategy.saved_conjuncts.is_empty() || is_bare_model {
+    if is_judged || !strategy.saved_conjuncts.is_empty() || is_bare_model {
         expect_failures(&mut strategy);
     }
     // A proof that records no step has derived every theorem as it is written.
-    if request.stored.as_ref().is_some_and(|it| it.is_empty() && !it.is_outdated) && !strategy.is_judged {
+    if request.stored.as_ref().is_some_and(|it| it.is_empty() && !it.is_outdated) && !is_judged {
         strategy.first_pass = FirstPass::All;
     }
     match &request.purpose {

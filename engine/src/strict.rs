@@ -1,6 +1,5 @@
 //! `--strict`: a proof without implicit assumptions.
 
-use sorted_prover::solving::Techniques;
 use std::collections::BTreeSet;
 
 use anyhow::Result;
@@ -13,10 +12,10 @@ use problem::Problem;
 use problem::assumptions::without_model_assumptions;
 use problem::select::Selection;
 use sorted_prover::decomposed::lacks_finiteness;
-use sorted_prover::solving::Solving;
+use sorted_prover::solving::{Solving, Techniques};
 use verdict::theorem::TheoremStatus;
 
-use crate::driver::{LastChecks, Request, prove_without_witnesses};
+use crate::driver::{LastChecks, Request, prove_without_last_checks};
 use crate::families;
 
 /// Proves a module without implicit assumptions. If a theorem fails, a second proof with them finds out which
@@ -25,7 +24,7 @@ pub(crate) fn prove_strictly(
     mut request: Request,
     selection: &Selection,
     solving: &Solving<'_>,
-    finish: LastChecks<'_>,
+    last_checks: LastChecks,
 ) -> Result<Run> {
     let original = request.problem().typed.clone();
     // Analysis has already added the basic assumptions of the configured model.
@@ -49,7 +48,7 @@ pub(crate) fn prove_strictly(
         assumptions::withhold_all(run);
     };
     let again = request.afresh();
-    let mut run = families::prove(request, selection, solving, &withhold, finish)?;
+    let mut run = families::prove(request, selection, solving, &withhold, last_checks)?;
 
     let is_open = is_open.get() && !audit::run::is_verified(&run);
     let may_help = |typed: &Module| has_conditions || run.problem.model.is_some() || lacks_finiteness(typed);
@@ -61,7 +60,7 @@ pub(crate) fn prove_strictly(
             ..solving.unannounced()
         };
         let request = again.for_problem(with_module(&run.problem, typed));
-        let second = prove_without_witnesses(request, selection, &lenient)?;
+        let second = prove_without_last_checks(request, selection, &lenient)?;
         run.problem.times = second.problem.times;
         assumptions::suggest_assumptions(&mut run, &second);
     }

@@ -49,7 +49,7 @@ impl ConfiguredModel {
     fn is_whole_family(&self) -> bool {
         let (family, config) = (self.family(), &self.configuration().config);
         family.values.keys().all(|name| family.is_model_value(name))
-            && family.dropped.is_empty()
+            && !family.is_unbounded()
             && config.constraints.is_empty()
             && config.action_constraints.is_empty()
             && config.view.is_none()

@@ -148,6 +148,11 @@ impl Family {
         self.has_free_tables && self.tables.iter().any(|(binding, _)| binding.name.text == name)
     }
 
+    /// Whether it lacks the bounding overrides of the configuration.
+    pub fn is_unbounded(&self) -> bool {
+        !self.dropped.is_empty()
+    }
+
     /// Whether it generalizes data that the first proof of a model keeps.
     pub fn has_free_data(&self) -> bool {
         self.has_free_names || self.has_free_tables

@@ -212,7 +212,7 @@ impl ConfiguredModel {
     fn is_configured_instance(&self, instance: &Instance) -> bool {
         instance.changed.is_empty()
             && instance.is_constrained
-            && self.family().dropped.is_empty()
+            && !self.family().is_unbounded()
             && self.configuration().config.action_constraints.is_empty()
     }
 

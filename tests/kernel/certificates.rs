@@ -1,7 +1,6 @@
 //! Tests that the prover's runs yield certificates, that the kernel accepts them after serialization, and
 //! that it rejects tampered ones.
 
-use budget::stop::Stop;
 use confirm::search::search;
 use engine::confirm::outlines::outlines;
 use kernel::certificate::{Attempt, Certificate, ModuleProof, Rule, Step};
@@ -10,14 +9,13 @@ use problem::Problem;
 use sorted_prover::decomposed::Decomposed;
 use tests::confirmation::TestSolver;
 use tests::kernel::{example, usual_pool};
-use tests::{Setup, local_solving, prove, read, read_file, root};
+use tests::{Setup, prove, read, read_file, root};
 use untyped::triggers::Selective;
 
 /// Proves a module, and returns it with its certificate.
 pub(super) fn certify(problem: Decomposed) -> (Problem, Certificate) {
     let run = prove(problem, &Setup::default());
-    let stop = Stop::default();
-    let outlines = outlines(&run, &local_solving(&stop)).expect("outlines");
+    let outlines = outlines(&run);
     let (certificate, report) = search(&run.kernel_source(), &outlines, &TestSolver).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
     let saved = serde_json::to_string(&certificate).expect("JSON");

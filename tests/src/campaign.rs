@@ -243,7 +243,7 @@ fn prepared(loaded: LoadedModule) -> Source {
 }
 
 fn prove(problem: Problem, solving: &Solving<'_>) -> Run {
-    driver::prove_without_witnesses(problem, &Selection::default(), solving)
+    driver::prove_without_last_checks(problem, &Selection::default(), solving)
         .expect("no query is written to a file")
 }
 

@@ -15,7 +15,7 @@ use sorted_prover::decomposed::{PLAIN, decompose};
 use verdict::theorem::TheoremStatus;
 
 use crate::twin_budget::{Effort, TwinBudget};
-use crate::{Setup, prove_without_witnesses, render_run, root, twin_models};
+use crate::{Setup, prove_without_last_checks, render_run, root, twin_models};
 
 /// The file name of an example.
 pub const FILE: &str = "Example.pax";
@@ -137,7 +137,7 @@ pub fn run_true_theorems(block: &str, setup: &Setup<'_>) -> Run {
 }
 
 fn run(block: &str, setup: &Setup<'_>) -> Run {
-    prove_without_witnesses(decompose(problem::pose(Path::new(FILE), load(block)), PLAIN), setup)
+    prove_without_last_checks(decompose(problem::pose(Path::new(FILE), load(block)), PLAIN), setup)
 }
 
 /// Parses an example.

@@ -147,9 +147,9 @@ pub fn prove(problem: impl Into<driver::Request>, setup: &Setup<'_>) -> Run {
 }
 
 /// Like [`prove`], for tests that do not look at the scope.
-pub fn prove_without_witnesses(problem: impl Into<driver::Request>, setup: &Setup<'_>) -> Run {
+pub fn prove_without_last_checks(problem: impl Into<driver::Request>, setup: &Setup<'_>) -> Run {
     solving(setup, |selection, solving| {
-        driver::prove_without_witnesses(problem, selection, solving).expect("no I/O errors")
+        driver::prove_without_last_checks(problem, selection, solving).expect("no I/O errors")
     })
 }
 

@@ -15,7 +15,7 @@ use project::configuration::Configuration;
 use verdict::theorem::TheoremStatus;
 
 use crate::expectations::{FILE, load};
-use crate::{Setup, local_solving, prove_without_witnesses};
+use crate::{Setup, local_solving, prove_without_last_checks};
 
 /// Reports it if the prover alone proves the false theorem `name` of an example with a configuration.
 pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
@@ -41,7 +41,7 @@ pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
     }
     source.model = Some(model.for_mutant());
 
-    let run = prove_without_witnesses(pose(Path::new(FILE), source), setup);
+    let run = prove_without_last_checks(pose(Path::new(FILE), source), setup);
     let decomposition = run.decomposition.as_ref()?;
     let mut theorems = decomposition.tree.theorems.iter().zip(&run.proof.as_ref()?.verdicts.theorems);
     let (plan, _) = theorems.find(|(plan, it)| plan.name == name && it.status == TheoremStatus::Proved)?;

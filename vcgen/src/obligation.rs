@@ -178,6 +178,8 @@ pub struct Alternative {
     pub parts: Vec<Part>,
     /// For an induction over steps: the conjuncts of the invariant.
     pub conjuncts: Vec<Conjunct>,
+    /// For an induction on a number, a set or a sequence: that variable.
+    pub variable: Option<LocalId>,
 }
 
 /// A part of an alternative, proved by the first of its candidates whose obligations are all proved.
@@ -206,7 +208,19 @@ pub struct CandidateProof {
 impl Alternative {
     /// An alternative without parts and conjuncts.
     pub(crate) fn of(name: &str, node: NodeId, obligations: Vec<ObligationIdx>) -> Self {
-        Self { name: name.to_owned(), node, obligations, parts: Vec::new(), conjuncts: Vec::new() }
+        Self {
+            name: name.to_owned(),
+            node,
+            obligations,
+            parts: Vec::new(),
+            conjuncts: Vec::new(),
+            variable: None,
+        }
+    }
+
+    /// The same alternative, as an induction on a variable.
+    pub(crate) fn on(self, variable: LocalId) -> Self {
+        Self { variable: Some(variable), ..self }
     }
 
     /// The obligations that prove it, given the index of the candidate for each part; the default index is 0.

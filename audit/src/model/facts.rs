@@ -68,7 +68,7 @@ pub(super) fn test_facts(
     let mut tests = FactTests::default();
 
     let config = model.family_config();
-    let has_checked_assumptions = check.has_passed() && model.family().dropped.is_empty();
+    let has_checked_assumptions = check.has_passed() && !model.family().is_unbounded();
     let is_due = |fact: &resolved::Fact| match fact.kind {
         FactKind::Assumption => !has_checked_assumptions,
         FactKind::Axiom => true,

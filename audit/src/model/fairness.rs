@@ -70,7 +70,7 @@ pub(crate) fn check(
         // A model without its bounding overrides may not be finite. With them it can show a fault, but not that
         // there is none.
         let in_model = |model: &ConfiguredModel| match find(model.spec(), &model.family_config()) {
-            Err(reason) if !model.family().dropped.is_empty() => {
+            Err(reason) if model.family().is_unbounded() => {
                 find(model.spec(), &model.configuration().config)?.map(Some).ok_or(reason)
             }
             finding => finding,

@@ -49,7 +49,7 @@ pub(crate) fn check_theorems(
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&verdicts.theorems) {
         // The check of the configured model does not count for a proof without its bounding overrides.
         let is_about_model =
-            |model: &ConfiguredModel| model.is_configured(&plan.name) && model.family().dropped.is_empty();
+            |model: &ConfiguredModel| model.is_configured(&plan.name) && !model.family().is_unbounded();
         let is_configured = problem.model.as_ref().is_some_and(is_about_model);
         let form = problem.statement_forms.get(&plan.name);
         let has_vacuity_check = || {

@@ -92,7 +92,7 @@ impl ModelOutcome {
             model_only: Vec::new(),
             are_properties_proved: false,
             is_wider: family.has_values()
-                || !family.dropped.is_empty()
+                || family.is_unbounded()
                 || !config.constraints.is_empty()
                 || !config.action_constraints.is_empty(),
             diagnostics: check.diagnostics.clone(),

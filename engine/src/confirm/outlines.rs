@@ -1,55 +1,42 @@
 //! Tells the kernel how each theorem of a run has been proved.
 
-use anyhow::Result;
 use audit::run::Run;
 use confirm::cores::Core;
 use confirm::outline::{Method, Origin, Outline, TheoremOutline};
 use problem::assumption_texts::is_about_module;
 use problem::ledger::ReportedGoal;
 use problem::proof::GoalKind;
-use problem::select::Selection;
 use problem::written::WrittenProofs;
-use project::load::LoadedModule;
 use sorted_prover::outline::{ProvedTheorem, SortedProofs, outline};
-use sorted_prover::solving::Solving;
-use sorted_prover::solving::Techniques;
 use verdict::theorem::TheoremStatus;
 
 use super::known::confirmed_by_construction;
-use crate::driver;
 
-/// The outlines of the modules whose theorems a run imports, followed by that of its own module. The imported modules are
-/// proved again to obtain their unsat cores.
-pub fn outlines(run: &Run, solving: &Solving<'_>) -> Result<Vec<Outline>> {
-    let mut all = Vec::new();
-    collect(run, solving, &mut all)?;
-    // The untyped kernel rarely needs an implicit assumption about sorts, and each `INSTANCE` would have to prove it. So
-    // imported modules keep only their finiteness assumptions.
-    for instantiated in all.iter_mut().rev().skip(1) {
-        instantiated.assumptions.retain(|assumption| assumption.starts_with("IsFiniteSet"));
-    }
-    Ok(all)
-}
-
-fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<()> {
-    let problem = &run.problem;
-    let is_imported =
-        |name: &String| run.proof.as_ref().is_some_and(|proof| proof.imports.contains_key(name));
-    for module in problem.library.iter().filter(|module| is_imported(&module.name.text)) {
-        if all.iter().all(|known| known.module != module.name.text) {
-            let loaded =
-                LoadedModule::from_parsed(problem.sources.clone(), module.clone(), problem.library.clone());
-            let quiet = Solving { search: None, ..solving.without(Techniques::KERNEL).unannounced() };
-            let imported = driver::prove_without_witnesses(
-                problem::pose(&problem.file, loaded),
-                Selection::everything(),
-                &quiet,
-            )?;
-            collect(&imported, solving, all)?;
+/// The outlines of the modules whose theorems a run imports, each after those that it imports itself, and then that of the
+/// run's own module.
+pub fn outlines(run: &Run) -> Vec<Outline> {
+    let imports = run.proof.iter().flat_map(|proof| proof.imports.values());
+    let mut all = Vec::<Outline>::new();
+    for outline in imports.flat_map(|it| &it.outlines) {
+        // Each importer has had a module proved up to the last theorem that it uses.
+        match all.iter_mut().find(|known| known.module == outline.module) {
+            Some(known) if known.theorems.len() < outline.theorems.len() => known.clone_from(outline),
+            Some(_) => {}
+            None => all.push(outline.clone()),
         }
     }
     all.push(own_outline(run));
-    Ok(())
+    all
+}
+
+/// The same for the run of an imported module. The untyped kernel rarely needs an implicit assumption about sorts, and each
+/// `INSTANCE` would have to prove it, so only those of finiteness are kept.
+pub(crate) fn of_import(run: &Run) -> Vec<Outline> {
+    let mut all = outlines(run);
+    for outline in &mut all {
+        outline.assumptions.retain(|assumption| assumption.starts_with("IsFiniteSet"));
+    }
+    all
 }
 
 fn own_outline(run: &Run) -> Outline {

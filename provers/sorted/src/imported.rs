@@ -15,6 +15,7 @@ use crate::solving::Techniques;
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
+use confirm::outline::Outline;
 use lang::ast::UnitKind;
 use lang::sort::RecordSort;
 use lang::source::Span;
@@ -51,6 +52,8 @@ pub struct ImportedModule {
     pub n_obligations: usize,
     /// The resource units spent on those obligations.
     pub rlimit: u64,
+    /// What the kernel needs to confirm its theorems, and those that it imports itself.
+    pub outlines: Vec<Outline>,
 }
 
 /// What the proof of a theorem relies on, besides the written assumptions.
@@ -91,6 +94,8 @@ pub struct ImportRun {
     pub costs: Vec<u64>,
     /// Its internal errors.
     pub internal: Vec<String>,
+    /// See [`ImportedModule::outlines`].
+    pub outlines: Vec<Outline>,
 }
 
 /// The results of imported modules, by module name.
@@ -181,7 +186,9 @@ fn prove_imported_module(
         steps: StepOptions::default(),
         ..solving.without(Techniques::KERNEL).unannounced()
     };
-    let Some(ImportRun { typed, mut implicit, proved, costs, internal }) = prove(imported, &solving)? else {
+    let Some(ImportRun { typed, mut implicit, proved, costs, internal, outlines }) =
+        prove(imported, &solving)?
+    else {
         return Ok(ImportedModule::default());
     };
     if !internal.is_empty() {
@@ -206,6 +213,7 @@ fn prove_imported_module(
         internal: Vec::new(),
         n_obligations: costs.len(),
         rlimit: costs.iter().sum(),
+        outlines,
     })
 }
 

@@ -166,7 +166,10 @@ impl Reader<'_> {
             needs_repetition: false,
             inferred: self.auxiliary_invariants(plan),
             implied: self.own_invariants(plan, true),
-            measures: self.measures(&leading_variables(statement)),
+            measures: match alternative.and_then(|it| it.variable) {
+                Some(variable) => self.measures(&[variable]),
+                None => self.measures(&leading_variables(statement)),
+            },
             tactics: tactics(self.decomposition, plan.fact),
             cores: verdict.needed.iter().map(|idx| with_cited(self.core(*idx))).collect(),
             witnesses: parts

@@ -116,7 +116,7 @@ impl<'a, 's: 'a> Search<'a, 's> {
             earlier_proofs: EarlierProofs::default(),
             ledger: Ledger::default(),
             n_sampled_instances: 0,
-            steps: strategy.is_judged.then(|| StepResults::load(problem, solving)),
+            steps: strategy.gives_answers.then(|| StepResults::load(problem, solving)),
         };
         Self {
             module,

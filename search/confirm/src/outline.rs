@@ -123,7 +123,7 @@ pub struct TheoremOutline {
     pub inferred: Vec<Vec<String>>,
     /// The invariants that its proof derives from the earlier ones, without induction.
     pub implied: Vec<String>,
-    /// Candidate measures for an induction.
+    /// The measure of its induction, or the candidates if that follows the calls of a recursion.
     pub measures: Vec<String>,
     /// The unsat cores of its obligations.
     pub cores: Cores,

@@ -42,16 +42,19 @@ impl<State: Clone + Eq + Hash> Reached<State> {
 
     /// The states from a start state to the one at a position.
     pub fn path_to(&self, position: usize) -> Vec<State> {
-        let positions = std::iter::successors(Some(position), |at| self.origin(*at).parent);
-        let mut states: Vec<State> = positions.map(|at| self.state(at).clone()).collect();
+        let mut states: Vec<State> = self.ancestors(position).map(|at| self.state(at).clone()).collect();
         states.reverse();
         states
     }
 
     /// The known actions of the path to the state at a position, the last one first.
     pub(crate) fn actions_to(&self, position: usize) -> impl Iterator<Item = usize> {
-        let positions = std::iter::successors(Some(position), |at| self.origin(*at).parent);
-        positions.filter_map(|at| self.origin(at).action)
+        self.ancestors(position).filter_map(|at| self.origin(at).action)
+    }
+
+    /// A position, and those before it on its path, the last one first.
+    fn ancestors(&self, position: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(position), |at| self.origin(*at).parent)
     }
 
     pub(crate) fn len(&self) -> usize {

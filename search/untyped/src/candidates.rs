@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use indexmap::IndexMap;
-use indexmap::IndexSet;
+use indexmap::{IndexMap, IndexSet};
 use kernel::certificate::{Conjunct, Origin};
 use kernel::check::Checker;
 use kernel::term::Term;
@@ -180,7 +179,7 @@ impl Candidates {
     /// The properties that are not dropped, and what their proofs have used, directly or not. The candidates that only a
     /// dropped one has used are not among them.
     pub(crate) fn still_needed(&self) -> IndexSet<usize> {
-        let is_kept = |at: &usize| self.all[*at].failure.is_none();
+        let is_kept = |at: &usize| !self.is_dropped(*at);
         let properties = (0..self.all.len()).filter(|at| self.all[*at].class == Class::Property);
         let (mut needed, mut n_visited): (IndexSet<usize>, _) = (properties.filter(is_kept).collect(), 0);
         while let Some(user) = needed.get_index(n_visited).copied() {

@@ -49,8 +49,10 @@ pub const PARTS: &str = "parts ";
 pub const REPLAY: &str = "replay ";
 
 thread_local! {
-    /// The kernel checks each module on a new thread, so this cache does not outlive the terms.
+    /// The kernel checks each module on a new thread, so these caches do not outlive the terms.
     static SYMBOLS: RefCell<IndexMap<Term, Rc<BTreeSet<String>>>> = RefCell::default();
+    /// The results of [`may_need_witness`].
+    static WITNESSES: RefCell<IndexMap<Term, bool>> = RefCell::default();
 }
 
 /// The variables and constants that a formula mentions, and the operators that have axioms or lemmas.
@@ -85,7 +87,9 @@ fn symbol_name(term: &Term) -> Option<String> {
 /// Whether a formula asks for a set, a function, any number, or a member that it compares with all others. The kernel has
 /// laws for some such witnesses.
 pub fn may_need_witness(formula: &Term) -> bool {
-    formula.subterms().iter().any(asks_for_witness)
+    WITNESSES.with_borrow_mut(|known| {
+        *known.entry(formula.clone()).or_insert_with(|| formula.subterms().iter().any(asks_for_witness))
+    })
 }
 
 fn asks_for_witness(term: &Term) -> bool {

@@ -109,27 +109,27 @@ pub(crate) fn add_lemma_alternatives(
     if let Some((binder, body)) = natural {
         let child = out.child(node, "induction", "induction over the naturals", fact.span);
         let obligations = natural_induction(program, out, library, index, child, &binder, &body);
-        into.push(Alternative::of("natural induction", child, obligations));
+        into.push(Alternative::of("natural induction", child, obligations).on(binder.local));
         if is_recursive {
             let child = out.child(node, "strong", "strong induction over the naturals", fact.span);
             let obligations = strong_natural_induction(program, out, library, index, child, &binder, &body);
-            into.push(Alternative::of("strong induction", child, obligations));
+            into.push(Alternative::of("strong induction", child, obligations).on(binder.local));
         }
     }
     if let Some((binder, body)) = finite {
         let child = out.child(node, "increments", "induction over finite sets", fact.span);
         let obligations = set_induction(program, out, library, index, child, &binder, &body);
-        into.push(Alternative::of("set induction", child, obligations));
+        into.push(Alternative::of("set induction", child, obligations).on(binder.local));
         if is_recursive {
             let child = out.child(node, "parts", "strong induction over finite sets", fact.span);
             let obligations = strong_set_induction(program, out, library, index, child, &binder, &body);
-            into.push(Alternative::of("strong set induction", child, obligations));
+            into.push(Alternative::of("strong set induction", child, obligations).on(binder.local));
         }
     }
     if let Some((binder, body)) = sequential.filter(|_| is_recursive) {
         let child = out.child(node, "shorter", "induction over sequences", fact.span);
         let obligations = sequence_induction(program, out, library, index, child, &binder, &body);
-        into.push(Alternative::of("sequence induction", child, obligations));
+        into.push(Alternative::of("sequence induction", child, obligations).on(binder.local));
         for (name, end) in ENDS {
             let child = out.child(node, name, "induction over sequences, other variables fixed", fact.span);
             let (premises, goal) = structural_induction(program, &binder, &body, end);
@@ -146,7 +146,7 @@ pub(crate) fn add_lemma_alternatives(
                     before: &[].into(),
                 },
             );
-            into.push(Alternative::of("sequence induction", child, obligations));
+            into.push(Alternative::of("sequence induction", child, obligations).on(binder.local));
         }
     }
 }

@@ -130,7 +130,7 @@ impl Neighborhood for OfModel<'_> {
     /// As a proof does, it ignores the constraints.
     fn find_violation(&self, changed: &Values, claims: &[Claim<'_>]) -> Option<Failure> {
         // With an override that the proof has dropped, the model has other behaviors than the theorems are about.
-        if !self.model.family().dropped.is_empty() {
+        if self.model.family().is_unbounded() {
             return None;
         }
         let is_covered = |claim: &&Claim<'_>| {

@@ -168,7 +168,7 @@ fn conclude(search: Search<'_, '_>, kernel: &KernelProofs, is_out_of_time: bool)
         {
             findings.sampled.insert(fact, sampled.clone());
         }
-        if prover.plan.is_judged {
+        if prover.plan.gives_answers {
             findings.answers.extend(answers.of(&mut prover, goal, kernel).map(|answer| (fact, answer)));
         }
     }

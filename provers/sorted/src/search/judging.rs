@@ -59,12 +59,12 @@ impl Search<'_, '_> {
         self.answers.are_closed(&self.prover)
     }
 
-    /// Whether nothing is left to judge. `prove` goes on, since a liveness proof needs sorted proofs of the invariants.
+    /// Whether nothing is left to judge. A search for liveness proofs needs sorted proofs of the invariants.
     pub fn is_settled_by_kernel(&mut self, ledger: &Ledger) -> bool {
         self.heed(ledger);
         let prover = &mut self.prover;
         let open = [Goals::Open, Goals::Violated].map(|it| prover.members(it)).concat();
-        prover.plan.is_judged && open.into_iter().all(|goal| is_liveness(prover, goal))
+        !prover.plan.searches_liveness && open.into_iter().all(|goal| is_liveness(prover, goal))
     }
 
     /// Whether a violation with other constants has narrowed the family, so that some conjuncts must be judged again.
@@ -477,7 +477,7 @@ fn drop_not_inductive(
     let mut n_shrunk = 0;
     for (leaf, step) in check.dropped {
         let (mut answer, owners) = (answer_for_step(prover, panel, step), panel.owners(&leaf));
-        let is_first = prover.plan.is_judged
+        let is_first = prover.plan.gives_answers
             && !owners.iter().any(|it| matches!(panel.answers.get(it), Some(Answer::NotInductive(_))));
         if matches!(answer, Answer::NotInductive(_)) && is_first && n_shrunk < N_SHOWN_STEPS {
             n_shrunk += 1;

@@ -127,8 +127,7 @@ impl<'a> Prover<'a> {
         let is_supported = |id: &DerivationId| !self.pool.derivation(*id).plan.alternatives.is_empty();
         let (name, stop) = (self.pool.name(goal), self.stop.clone());
         let work = self.plan.model_check_work;
-        let is_settled = self.plan.varies_derivations
-            && !self.plan.is_judged
+        let is_settled = self.plan.proves_by_model_check
             && self.selection.selects_theorem(name)
             && self.pool.goals[goal].derivations.first().is_some_and(is_supported)
             && self

@@ -43,8 +43,10 @@ pub struct Strategy {
     pub may_prove_untyped: bool,
     /// Whether proofs of liveness are searched for.
     pub searches_liveness: bool,
-    /// Whether each theorem gets an [answer](crate::answers::Answer).
-    pub is_judged: bool,
+    /// Whether a complete search of a model without parameters counts as a proof.
+    pub proves_by_model_check: bool,
+    /// Whether each theorem gets an [answer](crate::answers::Answer), and the result of each step is kept for the next run.
+    pub gives_answers: bool,
     /// The options of that.
     pub judging: Judging,
     /// The names of the conjuncts that the module has saved. If they are judged, they are theorems instead.

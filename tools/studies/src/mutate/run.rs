@@ -291,7 +291,7 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
         ..if inputs.uses_kernel { options.solving } else { options.solving.without(Techniques::KERNEL) }
     };
     let request = Request { stored: Some(inputs.stored.clone()), ..decomposed.into() };
-    let run = match driver::prove_without_witnesses(request, &Selection::default(), &solving) {
+    let run = match driver::prove_without_last_checks(request, &Selection::default(), &solving) {
         Ok(run) => run,
         Err(error) => return Some(MutantResult { fate: Fate::NoSpec, because: format!("{error:#}") }),
     };

@@ -87,7 +87,7 @@ impl Prover<'_> {
 
     fn may_have_dead_action(&self, goal: GoalId) -> bool {
         let model = self.problem.model.as_ref().filter(|it| it.is_configured(self.pool.name(goal)));
-        let check = model.filter(|it| it.family().dropped.is_empty()).map(|it| it.check(&self.settings));
+        let check = model.filter(|it| !it.family().is_unbounded()).map(|it| it.check(&self.settings));
         // A model check that knows only one action says nothing about its parts.
         check.is_none_or(|it| it.actions.taken.len() <= 1 || !it.actions.never_taken.is_empty())
     }

@@ -115,7 +115,7 @@ impl Prover<'_> {
     pub(super) fn settle_taken_actions(&mut self, goal: GoalId, id: DerivationId) {
         if let Some(model) = &self.problem.model
             && model.is_configured(self.pool.name(goal))
-            && model.family().dropped.is_empty()
+            && !model.family().is_unbounded()
         {
             let checks =
                 &self.pool.decomposition.tree.vacuity[self.pool.derivation(id).extent.vacuity.clone()];
