@@ -50,8 +50,15 @@ fn run_inference(text: &str, stop: &Stop, time: Duration) -> InferenceResult {
     let decomposed = read("Example.tla", text, &[]);
     assert!(!decomposed.problem.has_errors(), "{:?}", decomposed.problem.diagnostics);
     let solving = Solving { ..local_solving(stop) };
-    infer(&decomposed.problem, &solving, Options { time, ..Options::default() }, Demand::Waived, &|_| {})
-        .expect("a property and states")
+    infer(
+        &decomposed.problem,
+        &solving,
+        Options { time, ..Options::default() },
+        Demand::Waived,
+        false,
+        &|_| {},
+    )
+    .expect("a property and states")
 }
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -206,7 +213,7 @@ fn broken_specs_get_traces() {
 fn conjuncts(name: &str, options: Options) -> Option<Vec<String>> {
     let decomposed = read(name, &read_file(&root().join("tests/infer").join(name)), &[]);
     let answer =
-        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, &|_| {})
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, false, &|_| {})
             .expect("a property and states");
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { return None };
     Some(invariant.conjuncts.into_iter().map(|conjunct| conjunct.text).collect())
@@ -253,7 +260,7 @@ fn the_tutorial_matches_the_inferred_edit() {
         problem::source::read_main(&folder.join("Token.tla"), &problem::source::ProofRequest::default())
             .expect("a file");
     let stop = Stop::default();
-    let answer = infer(&problem, &local_solving(&stop), Options::default(), Demand::Waived, &|_| {})
+    let answer = infer(&problem, &local_solving(&stop), Options::default(), Demand::Waived, false, &|_| {})
         .expect("a property and states");
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(invariant.change.apply(&before), read_file(&folder.join("proved/Token.tla")));
@@ -266,7 +273,7 @@ fn unused_predicates_are_available_to_candidates() {
     let decomposed = read("Example.tla", &LOCK.replace("Mutex ==", guarded), &[]);
     let options = Options { n_literals: 1, ..Options::default() };
     let answer =
-        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, &|_| {})
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, false, &|_| {})
             .expect("a property");
 
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
@@ -352,7 +359,7 @@ fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let options = Options { time: Duration::from_secs(45), n_names: 1, n_literals: 2, ..Options::default() };
     let decomposed = read("Example.tla", &text, &[]);
     let answer =
-        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, &|_| {})
+        infer(&decomposed.problem, &local_solving(&Stop::default()), options, Demand::Waived, false, &|_| {})
             .expect("a property");
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let lemmas = partial.lemmas.expect("mutual exclusion is proved");

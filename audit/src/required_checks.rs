@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use instances::ConfiguredModel;
 use problem::Problem;
+use problem::proof::STEPS;
 use problem::statement_form::StatementForm;
 use vcgen::decompose::BY_MODEL_CHECK;
 use vcgen::obligation::{SpecificationPart, TheoremPlan};
@@ -33,7 +34,7 @@ pub(crate) fn required_checks(problem: &Problem, verdicts: &Verdicts, plan: &The
     let cells = [
         (CheckKind::InitialState, form.needs_initial_state()),
         (CheckKind::DeadActions, form.has_actions()),
-        (CheckKind::Fairness, form.may_use_fairness(verdicts.is_written(plan.fact))),
+        (CheckKind::Fairness, form.may_use_fairness(verdicts.is_given(plan.fact))),
     ];
     cells.into_iter().filter(|(_, is_required)| *is_required).map(|(kind, _)| kind).collect()
 }
@@ -54,7 +55,8 @@ pub(super) fn record_missing(run: &mut Run) {
             continue;
         }
 
-        let is_written = proof.verdicts.is_written(plan.fact);
+        let is_given = proof.verdicts.is_given(plan.fact);
+        let is_written = proof.verdicts.kernel.of(plan.fact).is_some_and(|it| it.method == STEPS);
         let has_sorts = decomposition.program.module.facts[plan.fact].rejection.is_none();
         let specification = decomposition.first_specification(plan.fact);
         let has_several_actions = specification.as_ref().is_some_and(|it| it.next.len() > 1);
@@ -66,7 +68,7 @@ pub(super) fn record_missing(run: &mut Run) {
                 .is_some_and(|it| proof.verdicts.has_vacuity_checks(&decomposition.tree, &it.key, part));
             is_model_checked
                 || (is_checked
-                    && !(is_written
+                    && !(is_given
                         && run
                             .problem
                             .statement_forms

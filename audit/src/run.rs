@@ -169,7 +169,7 @@ pub struct Proof {
     pub recheck: Option<RecheckResults>,
     /// The kernel's result, if it has run.
     pub kernel: Option<Confirmation>,
-    /// The certificates that it has checked, that of the reported family first. Only `--kernel` is sure to give them.
+    /// The certificates that it has checked, that of the reported family first. Only `--kernel` and `--write` are sure to give them.
     pub certificates: Vec<Certificate>,
 }
 

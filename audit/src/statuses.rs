@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use eval::replay::Counterexample;
 use lang::typed::FactKind;
 use problem::ledger::{GoalId, KernelProofs, ReportedGoal};
-use problem::proof::{GoalKind, Proof, STEPS};
+use problem::proof::{GoalKind, Proof, UNTYPED};
 use solver::backend::{SolverError, UnknownReason};
 use sorted_prover::imported::unproved_theorems;
 use sorted_prover::search::Results;
@@ -703,9 +703,9 @@ impl Verdicts {
         adopted
     }
 
-    /// Whether the reported proof of a theorem is its written one.
-    pub fn is_written(&self, theorem: usize) -> bool {
-        self.kernel.of(theorem).is_some_and(|proof| proof.method == STEPS)
+    /// Whether the proof of a theorem is written or kept, and so may be about a statement of any form.
+    pub fn is_given(&self, theorem: usize) -> bool {
+        self.kernel.of(theorem).is_some_and(|proof| proof.method != UNTYPED)
     }
 
     /// The name of the rule or the method that the verdict on a theorem is about, if one has been tried.

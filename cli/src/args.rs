@@ -642,7 +642,7 @@ pub struct Infer {
     /// Prove this state predicate instead of the module's own invariants; may be repeated
     #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,
-    /// Write the proved invariant into the module, and keep a backup next to it
+    /// Write the proved invariant into the module, with a backup, and its proof into `FILE.paxproof`
     #[arg(long)]
     pub write: bool,
     /// With `--write`, add the proved lemmas even if they do not prove every invariant

@@ -8,11 +8,13 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
+use audit::run::Run;
 use problem::Problem;
 use project::files::{self, SourceEdit, WriteMode};
 use verdict::exit::ExitStatus;
 
 use crate::args::{Emit, ReportFormat, ReportOptions};
+use crate::supervisor::Supervisor;
 
 /// The environment variable in which GitHub Actions names the file for a step's summary.
 const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
@@ -56,6 +58,17 @@ pub fn save_module(problem: &Problem, new: Option<&str>) -> (Option<String>, Exi
         Ok(backup) => (backup.map(|path| path.display().to_string()), ExitStatus::Proved),
         Err(error) => (None, report_error(Err(error))),
     }
+}
+
+/// Writes the proof file of a run, and says so. A run that was cut off leaves the file alone.
+pub fn keep_proof(run: &Run, supervisor: &Supervisor) -> ExitStatus {
+    if supervisor.has_stopped() {
+        return ExitStatus::Proved;
+    }
+    report_error(engine::kept::write(run).and_then(|path| {
+        let note = path.map_or_default(|it| format!("note: the proof is kept in `{}`\n", it.display()));
+        Ok(io::stderr().write_all(note.as_bytes())?)
+    }))
 }
 
 fn append(file: &Path, text: &str) -> Result<()> {

@@ -297,3 +297,37 @@ fn a_table_assumes_the_ground_facts_of_the_configuration_that_it_needs() {
     let (code, text) = run_in(&folder, &["Batch.tla", "--cache", "off"]);
     assert_eq!(code, 0, "{text}");
 }
+
+/// No search reaches the election, so no trace shows that a smaller quorum is wrong.
+const LATE_ELECTION: &str = r"---- MODULE Vote ----
+EXTENDS Naturals, FiniteSets
+CONSTANTS Node, Quorum, Spare
+VARIABLES clock, voted, leaders
+Init == clock = 0 /\ voted = [n \in Node |-> {}] /\ leaders = {}
+HasWon(c) == Cardinality({n \in Node : c \in voted[n]}) >= Quorum
+Tick == clock' = clock + 1 /\ UNCHANGED <<voted, leaders>>
+Cast(n, c) == voted[n] = {} /\ voted' = [voted EXCEPT ![n] = {c}] /\ UNCHANGED <<clock, leaders>>
+Win(c) == clock > 1000000 + Spare /\ HasWon(c) /\ leaders' = leaders \cup {c} /\ UNCHANGED <<clock, voted>>
+Next == Tick \/ \E n, c \in Node : Cast(n, c) \/ Win(c)
+Early == clock < 2
+One == \A c, d \in leaders : c = d
+====
+";
+
+#[test]
+fn a_table_assumes_that_a_threshold_is_a_majority_only_if_the_configured_one_is() {
+    let judge = |quorum: u32| {
+        let constants = format!("CONSTANTS Node = {{a, b, c}} Quorum = {quorum} Spare = 2");
+        let config = format!("INIT Init\nNEXT Next\n{constants}\nINVARIANT One\nCONSTRAINT Early\n");
+        let folder =
+            project(&format!("majority-{quorum}"), &[("Vote.tla", LATE_ELECTION), ("Vote.cfg", &config)]);
+        let once = r"\A n \in Node : \A c, d \in voted[n] : c = d";
+        run_in(&folder, &["try", "Vote", once, r"\A c \in leaders : HasWon(c)", "--search", "3"])
+    };
+    let (code, text) = judge(2);
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains("Cardinality(Node) < 2 * Quorum") && !text.contains("* Spare"), "{text}");
+
+    let (code, text) = judge(1);
+    assert!(code != 0 && !text.contains("< 2 * Quorum"), "{text}");
+}

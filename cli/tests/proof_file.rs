@@ -1,4 +1,4 @@
-//! Tests of the proof file: `try --write` keeps the table in it, later runs replay it, and nothing in it is trusted.
+//! Tests of the proof file: `--write` keeps the proofs in it, later runs replay it, and nothing in it is trusted.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -252,4 +252,119 @@ fn whatever_try_writes_is_proved_in_a_copy_of_the_folder() {
         }
     }
     assert!(outcomes.iter().all(|count| *count >= 2), "{outcomes:?}");
+}
+
+/// A module with a refinement, an imported theorem, an invariant and a liveness property.
+const JOBS: [(&str, &str); 3] = [
+    (
+        "Growing.tla",
+        r"---- MODULE Growing ----
+CONSTANT Item
+VARIABLE set
+Spec == set = {} /\ [][\E i \in Item : set' = set \cup {i}]_set
+THEOREM Within == Spec => [](set \subseteq Item)
+====",
+    ),
+    (
+        "Jobs.tla",
+        r"---- MODULE Jobs ----
+EXTENDS Naturals
+CONSTANT Job
+VARIABLES waiting, done
+Init == waiting = Job /\ done = {}
+Run(j) == j \in waiting /\ waiting' = waiting \ {j} /\ done' = done \cup {j}
+Spec == Init /\ [][\E j \in Job : Run(j)]_<<waiting, done>> /\ \A j \in Job : WF_<<waiting, done>>(Run(j))
+G == INSTANCE Growing WITH Item <- Job, set <- done
+THEOREM Refines == Spec => G!Spec
+THEOREM Known == Spec => [](done \subseteq Job) BY Refines, G!Within
+THEOREM Covered == Spec => [](\A j \in Job : j \in waiting \/ j \in done)
+THEOREM Finishes == Spec => \A j \in Job : <>(j \in done)
+====",
+    ),
+    ("apart", r"waiting \cap done = {}"),
+];
+
+/// A folder in which `prove --write` has proved that module.
+fn proved_jobs(name: &str) -> PathBuf {
+    let folder = project(name, &JOBS);
+    assert_output(&mut command_in(&folder, "Jobs.tla --write"), 0, "the proof is kept in `Jobs.paxproof`");
+    folder
+}
+
+/// Whether `prove` succeeds on a module with only the turns that replay its file.
+fn is_replayed(folder: &Path, module: &str) -> bool {
+    let is_replay = |turn: &String| {
+        [
+            "assumptions",
+            "first pass",
+            "stored proof",
+            "table, kept",
+            "kept proofs",
+            "written steps",
+            "written proofs",
+        ]
+        .contains(&turn.as_str())
+    };
+    let turns = turns(folder, module);
+    turns.iter().all(is_replay) && turns.contains(&"kept proofs".to_owned())
+}
+
+#[test]
+fn liveness_and_refinement_are_replayed_and_written_again_as_they_are() {
+    let folder = proved_jobs("jobs");
+    assert!(is_replayed(&folder, "Jobs.tla"));
+    assert_output(&mut command_in(&folder, "Jobs.tla"), 0, "proved by the kernel");
+    assert_output(&mut command_in(&folder, "confirm Jobs.tla --certificate Jobs.paxproof"), 0, "\nCONFIRMED");
+
+    let before = read(&folder, "Jobs.paxproof");
+    assert_eq!(run_in(&folder, &["Jobs.tla", "--write"]).0, 0);
+    assert_eq!(read(&folder, "Jobs.paxproof"), before);
+}
+
+#[test]
+fn try_keeps_the_proof_of_liveness_that_it_finds_in_the_file() {
+    let folder = proved_jobs("jobs-tried");
+    assert_output(&mut command_in(&folder, "try Jobs.tla --from apart --write"), 0, "Finishes: proved");
+    assert!(read(&folder, "Jobs.paxproof").contains("joint-induction"));
+    assert!(is_replayed(&folder, "Jobs.tla"));
+}
+
+#[test]
+fn a_kept_proof_of_liveness_does_not_outlive_the_fairness() {
+    let folder = proved_jobs("jobs-unfair");
+    edit(&folder, "Jobs.tla", r" /\ \A j \in Job : WF_<<waiting, done>>(Run(j))", "");
+    let (code, text) = run_in(&folder, &["Jobs.tla"]);
+    assert!(code != 0 && !text.contains("Finishes: proved") && text.contains("Covered: proved"), "{text}");
+}
+
+#[test]
+fn infer_keeps_its_proof() {
+    let lock = [
+        ("LockService.tla", include_str!("../../examples/LockService.tla")),
+        ("LockService.cfg", include_str!("../../examples/LockService.cfg")),
+    ];
+    let folder = project("inferred", &lock);
+    assert_output(&mut command_in(&folder, "infer LockService --write"), 0, "kept in `LockService.paxproof`");
+    let turns = turns(&folder, "LockService");
+    assert!(!turns.iter().any(|it| it.starts_with("kernel") || it == "inference"), "{turns:?}");
+}
+
+#[test]
+fn a_forged_step_uses_nothing_that_its_theorem_may_not() {
+    let code = |declarations: &str, assumptions: &[&str], using: &str| {
+        let module = format!("---- MODULE Small ----\nEXTENDS Integers\nCONSTANT Top\n{declarations}\n====");
+        let hint = json!({"using": [using], "depth": [12, 24], "rlimit": 100_000});
+        let hints = json!({"state.Low": hint, "state": hint});
+        let step = json!({"subject": "Low", "rule": "deduction", "assumptions": assumptions, "hints": hints});
+        let proof = json!({"module": "Small", "assumptions": assumptions, "steps": [step]});
+        let file = json!({"paxprove_certificate": 1, "modules": [proof]}).to_string();
+        let folder = project("forged-step", &[("Small.tla", &module), ("Small.paxproof", &file)]);
+        let (code, text) = run_in(&folder, &["Small.tla", "--search", "0"]);
+        assert_eq!(code == 0, text.contains("kept)"), "{text}");
+        code
+    };
+    assert_eq!(code("ASSUME Few == Top < 5\nTHEOREM Low == Top < 5", &[], "Few"), 0);
+    assert_ne!(code("THEOREM Low == Top < 5\nASSUME Few == Top < 5", &[], "Few"), 0);
+    assert_ne!(code("THEOREM Few == Top < 5 OMITTED\nTHEOREM Low == Top < 5", &[], "Few"), 0);
+    assert_ne!(code("THEOREM Low == Top < 5", &["Top < 5"], "Top < 5"), 0);
 }

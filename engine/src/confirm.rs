@@ -1,4 +1,4 @@
-//! The last check of the audit: has the kernel check the proofs of a run, without limits for `--kernel`, and otherwise
+//! The last check of the audit: has the kernel check the proofs of a run, without limits for `--kernel` and `--write`, and otherwise
 //! within a budget and with the cache. [`verdict::gate`] then decides which proofs count.
 //!
 //! It is no method of the search, because the kernel must be given exactly the assumptions that the report lists. The other
@@ -24,16 +24,25 @@ use verdict::confirmation::{Confirmation, TheoremConfirmation};
 use verdict::gate::{Demand, NOT_ATTEMPTED};
 
 use crate::confirm::budget::default_budget;
+use crate::driver::Request;
 use crate::identity::STAGES;
+use crate::kept::ProofFile;
 
 /// Confirms the proved theorems of one family, and records the result beside its other side checks. The shards of a proof
 /// are left to `merge`, since the kernel checks only whole theorems.
-pub(crate) fn check(run: &mut Run, demand: Demand, solving: &Solving<'_>) -> Result<()> {
+pub(crate) fn check(
+    run: &mut Run,
+    request: &Request,
+    proof_file: &ProofFile,
+    solving: &Solving<'_>,
+) -> Result<()> {
     let is_shard = run.proof.as_ref().is_some_and(|it| it.verdicts.is_sharded && it.verdicts.is_partial);
-    if demand == Demand::Waived || is_shard {
+    if request.kernel == Demand::Waived || is_shard {
         return Ok(());
     }
-    let kernel = KernelRun { solving, is_required: demand == Demand::Strict };
+    let is_required = request.kernel == Demand::Strict;
+    let kernel =
+        KernelRun { solving, proof_file, is_required, is_whole: is_required || request.wants_certificate };
     if let (Some((certificate, confirmation)), Some(proof)) = (kernel.confirm(run)?, &mut run.proof) {
         proof.kernel = Some(confirmation);
         proof.certificates.extend(certificate);
@@ -65,8 +74,11 @@ fn sort_theorems(confirmation: &mut Confirmation, problem: &Problem) {
 /// How the kernel is run.
 struct KernelRun<'a> {
     solving: &'a Solving<'a>,
-    /// Whether it checks a whole certificate, without a budget or a cache.
+    proof_file: &'a ProofFile,
+    /// Whether nothing else counts: neither the cache, nor what it has proved during the search.
     is_required: bool,
+    /// Whether it checks a whole certificate, without a budget.
+    is_whole: bool,
 }
 
 /// The kernel's result, with the certificate that it has checked, unless the result was known.
@@ -88,7 +100,7 @@ impl KernelRun<'_> {
         // Unless a certificate is required, a proof that the kernel has found needs no second look.
         let (mut certificate, mut confirmation) = (None, unconfirmed(NOT_ATTEMPTED));
         known::add_known_proofs(run, &mut confirmation, true);
-        if self.is_required || !confirmation.unconfirmed().is_empty() {
+        if self.is_whole || !confirmation.unconfirmed().is_empty() {
             (certificate, confirmation) = match self.search(run) {
                 Ok(Ok(found)) => found,
                 Ok(Err(reason)) => (None, unconfirmed(&reason)),
@@ -133,8 +145,9 @@ impl KernelRun<'_> {
         let solving = self.solving;
         let cache = solving.cache.filter(|_| !self.is_required);
         let (entry, confirmed_entry) = (cache_entry(run), confirmed_entry(run));
-        if let Some(confirmed) =
-            cache.and_then(|it| serde_json::from_str(&it.kernel_results(&confirmed_entry)?).ok())
+        if let Some(confirmed) = cache
+            .filter(|_| !self.is_whole)
+            .and_then(|it| serde_json::from_str(&it.kernel_results(&confirmed_entry)?).ok())
         {
             return Ok(Ok((None, confirmed)));
         }
@@ -144,13 +157,18 @@ impl KernelRun<'_> {
 
         let mut outlines = outlines::outlines(run);
         let mut source = run.kernel_source();
-        if !self.is_required {
+        if self.is_whole {
+            for outline in &mut outlines {
+                let mut kept = self.proof_file.modules(&run.problem).iter();
+                outline.kept = kept.find(|it| it.module == outline.module).cloned().unwrap_or_default();
+            }
+        } else {
             // `confirm` checks the written proofs of the root module only, so a saved certificate must do without these.
             source.proved.extend(outlines.iter().map(|it| (it.module.clone(), it.written.clone())));
             outlines.iter_mut().for_each(Outline::retain_sorted_proofs);
             outlines.last_mut().into_iter().for_each(Outline::retain_used_library);
         }
-        let budget = (!self.is_required).then(|| default_budget(run, solving));
+        let budget = (!self.is_whole).then(|| default_budget(run, solving));
         let certified = certify(source, outlines, budget, &entry, Resources { cache, ..solving.resources })?;
 
         if let (Ok((_, confirmation)), Some(cache)) = (&certified, cache.filter(|it| !it.is_enforced())) {

@@ -33,6 +33,8 @@ pub struct Request {
     pub purpose: Purpose,
     /// What the kernel must check. By default it is not asked, and then no proof passes the usual gate.
     pub kernel: Demand,
+    /// Whether it is to leave a certificate of all that it can confirm, for the [proof file](crate::kept::write).
+    pub wants_certificate: bool,
 }
 
 /// What a run is for. It chooses the methods of the search, and their settings.
@@ -49,7 +51,13 @@ pub enum Purpose {
 
 impl From<Decomposed> for Request {
     fn from(decomposed: Decomposed) -> Self {
-        Self { decomposed, stored: None, purpose: Purpose::Prove, kernel: Demand::Waived }
+        Self {
+            decomposed,
+            stored: None,
+            purpose: Purpose::Prove,
+            kernel: Demand::Waived,
+            wants_certificate: false,
+        }
     }
 }
 
@@ -77,6 +85,7 @@ impl Request {
             stored: self.stored.clone(),
             purpose: self.purpose.clone(),
             kernel: self.kernel,
+            wants_certificate: self.wants_certificate,
             ..Self::new(problem, self.decomposed.extras)
         }
     }

@@ -118,7 +118,7 @@ pub(crate) fn prove(
         runs.extend(families.prove(configured, Duration::ZERO)?);
     }
 
-    combine(runs, &families.original, last_checks, solving)
+    combine(runs, &families.original, &families.proof_file, last_checks, solving)
 }
 
 /// Whether the overrides would add nothing to the run without them. For `try`, they only refute that a formula is false.

@@ -1,22 +1,26 @@
-//! The tables that outlive a run: those in the module's [proof file](project::proof_file), and the last ones in the cache.
+//! The proofs that outlive a run: those in the module's [proof file](project::proof_file), and the last tables in the cache.
 //!
-//! Sound: a kept table only says which queries to ask. The kernel checks each cell again.
+//! Sound: a kept proof only says which queries to ask. The kernel checks each goal again.
+
+mod writing;
 
 use std::path::PathBuf;
 
-use audit::run::Run;
 use cache::Cache;
 use instances::ConfiguredModel;
-use kernel::certificate::{Certificate, Family, ModuleProof, Rule};
+use kernel::certificate::{Certificate, Family, ModuleProof};
 use lang::diag::{Code, Diagnostic};
 use problem::Problem;
 use problem::ledger::Ledger;
 use project::proof_file;
 use sorted_prover::solving::{Solving, Techniques};
 
-/// The tables of a proof file, each with its family. That of the whole module comes first.
+pub use self::writing::write;
+
+/// The proofs of a proof file for each family: of the imported modules, and then of the main one. The family of the whole
+/// module comes first.
 #[derive(Debug, Default)]
-pub(crate) struct ProofFile(Vec<(Family, ModuleProof)>);
+pub(crate) struct ProofFile(Vec<(Family, Vec<ModuleProof>)>);
 
 impl ProofFile {
     /// Reads the proof file of a module. One that cannot be read gives a warning, and counts as empty.
@@ -29,12 +33,16 @@ impl ProofFile {
             None
         });
 
-        let all = certificate.iter().flat_map(|whole| [whole].into_iter().chain(&whole.wider));
-        let tables = all.filter_map(|it| Some((it.family, it.modules.last()?.clone())));
-        Self(tables.filter(|(_, table)| table.module == problem.ast.name.text).collect())
+        Self::of(certificate.as_ref(), problem)
     }
 
-    /// The families that it has tables for.
+    fn of(certificate: Option<&Certificate>, problem: &Problem) -> Self {
+        let all = certificate.into_iter().flat_map(|whole| [whole].into_iter().chain(&whole.wider));
+        let own = all.filter(|it| it.modules.last().is_some_and(|last| last.module == problem.ast.name.text));
+        Self(own.map(|it| (it.family, it.modules.clone())).collect())
+    }
+
+    /// The families that it has proofs for.
     pub(crate) fn families(&self) -> impl Iterator<Item = Family> {
         self.0.iter().map(|(family, _)| *family)
     }
@@ -42,21 +50,26 @@ impl ProofFile {
     /// Whether it claims a proof of each property of a module's configuration.
     pub(crate) fn is_complete(&self, problem: &Problem) -> bool {
         let is_claimed = |theorem: usize| {
-            let mut steps = self.0.iter().flat_map(|(_, table)| &table.steps);
-            steps.any(|it| it.rule == Rule::Deduction && it.subject == problem.facts()[theorem].name)
+            let mut proofs = self.0.iter().filter_map(|(_, modules)| modules.last());
+            proofs.any(|it| it.conclusion(&problem.facts()[theorem].name).is_some())
         };
         !self.0.is_empty() && problem.theorems().filter(|it| problem.is_configured(*it)).all(is_claimed)
     }
 
-    /// Its table for the family of a problem, or else its first.
-    pub(crate) fn table(&self, problem: &Problem) -> Option<&ModuleProof> {
+    /// Its proofs for the family of a problem, or else its first.
+    pub(crate) fn modules(&self, problem: &Problem) -> &[ModuleProof] {
         let own = self.0.iter().find(|(it, _)| *it == family(problem.model.as_ref()));
-        own.or(self.0.first()).map(|(_, table)| table)
+        own.or(self.0.first()).map_or(&[], |(_, modules)| modules)
+    }
+
+    /// The last of those, which has the tables.
+    pub(crate) fn table(&self, problem: &Problem) -> Option<&ModuleProof> {
+        self.modules(problem).last()
     }
 }
 
 /// The proof file of a module.
-pub fn path(problem: &Problem) -> PathBuf {
+fn path(problem: &Problem) -> PathBuf {
     proof_file::path(&problem.file, &problem.sources)
 }
 
@@ -66,23 +79,6 @@ pub(crate) fn family(model: Option<&ConfiguredModel>) -> Family {
         is_unbounded: family.is_unbounded(),
         has_free_names: family.has_free_names,
         has_free_tables: family.has_free_tables,
-    })
-}
-
-/// The tables that a run has made ready for the proof file, as one certificate; `None` if it has none.
-pub fn certificate(run: &Run) -> Option<Certificate> {
-    let mut tables = run.ledger.replayed_tables();
-    let mut whole = tables.next()?.clone();
-    for table in tables {
-        let assumptions = table.assumptions.iter().filter(|it| !whole.assumptions.contains(it));
-        whole.assumptions.extend(Vec::from_iter(assumptions.cloned()));
-        let steps = table.steps.iter().filter(|it| !whole.steps.contains(it));
-        whole.steps.extend(Vec::from_iter(steps.cloned()));
-    }
-    Some(Certificate {
-        family: family(run.problem.model.as_ref()),
-        wider: run.wider().iter().filter_map(|it| certificate(&it.run)).collect(),
-        ..Certificate::new(vec![whole])
     })
 }
 

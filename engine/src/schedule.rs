@@ -18,7 +18,7 @@ use sorted_prover::search::stored::StoredProof;
 use sorted_prover::search::strategy::Strategy;
 use sorted_prover::search::{self as sorted, Goals, Task};
 use sorted_prover::solving::Solving;
-use untyped_prover::induction::{Effort, Inductions, Pass, Reach, TablePass};
+use untyped_prover::induction::{Effort, Inductions, KeptProofs, Pass, Reach, TablePass};
 use untyped_prover::written::WrittenSteps;
 
 use crate::account::Charge;
@@ -93,7 +93,7 @@ pub(crate) struct Schedule<'a, 's> {
 /// What the turns with which every command begins have found.
 #[derive(Clone, Copy)]
 struct Start {
-    /// Whether the kept tables prove all theorems.
+    /// Whether the kept proofs are of all theorems.
     is_kept: bool,
     /// Whether the kernel has yet to have its turn on the properties of the model.
     is_kernel_due: bool,
@@ -119,7 +119,7 @@ impl Schedule<'_, '_> {
             self.written_proofs_first()?;
         }
         let has_file = self.terms.proof_file.table(self.turns.problem).is_some();
-        let is_kept = self.replay_kept_tables()? && (has_file || trusts_cache);
+        let is_kept = self.replay_kept_proofs()? && (has_file || trusts_cache);
         // The kernel has the first turn on the properties of a model, unless there is something to start from.
         let is_kernel_due =
             !stored.steps.is_empty() || self.has_recorded_proof || self.has(Methods::CONJUNCTS);
@@ -297,14 +297,15 @@ impl Schedule<'_, '_> {
         self.turns.as_written(self.sorted.method(Task::BreadthFirst))
     }
 
-    /// Has the kernel replay the tables of earlier runs, free of charge. Returns whether that proves all theorems.
-    fn replay_kept_tables(&mut self) -> Result<bool> {
+    /// Has the kernel replay the tables of earlier runs and the other proofs of the proof file, free of charge. Returns whether that proves all theorems.
+    fn replay_kept_proofs(&mut self) -> Result<bool> {
         let Some(assumptions) = self.inductions.kept_assumptions().filter(|_| self.has(Methods::TABLES))
         else {
             return Ok(false);
         };
         self.turns.free(self.sorted.method(Task::OfferToTables(&assumptions)))?;
         self.turns.free(self.inductions.filling(self.unproved(), TablePass::new(Reach::Kept)))?;
+        self.turns.free(KeptProofs(self.terms.proof_file.modules(self.turns.problem)))?;
         Ok(self.turns.ledger.unproved().next().is_none())
     }
 

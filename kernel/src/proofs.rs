@@ -9,6 +9,7 @@ mod obligation;
 mod propositional;
 mod recursion;
 mod schema;
+mod selections;
 mod splitting;
 mod temporal;
 
@@ -22,6 +23,7 @@ pub use self::obligation::{Antecedent, Obligation, Subgoal};
 pub use self::propositional::unprimed;
 pub use self::recursion::RecursiveOperator;
 pub use self::schema::Lambda;
+pub use self::selections::Selection;
 use self::temporal::Sequent;
 use crate::Result;
 use crate::certificate::Attempt;

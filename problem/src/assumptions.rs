@@ -563,12 +563,14 @@ impl CandidateGenerator<'_> {
             formulas.extend(is_set.then(|| self.compare(Comparison::LessEqual, &size, &left.expr)));
         }
         for formula in formulas {
-            let finite = is_set.then(|| build::formula(ExprKind::IsFinite(right.expr.clone()), self.span));
-            self.propose_coincidence(
-                [left, right],
-                build::and(finite.into_iter().chain([formula]), self.span),
-            );
+            let formula = if is_set { self.if_finite(&right.expr, formula) } else { formula };
+            self.propose_coincidence([left, right], formula);
         }
+    }
+
+    /// The conjunction that a set is finite, and that a formula about its size holds.
+    fn if_finite(&self, set: &Expr, formula: Expr) -> Expr {
+        build::and([build::formula(ExprKind::IsFinite(set.clone()), self.span), formula], self.span)
     }
 
     /// The range of these numbers, or the set of these strings.

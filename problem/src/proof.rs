@@ -10,6 +10,8 @@ use crate::written::TheoremProof;
 
 /// The name of the method of a proof that the kernel's search has found.
 pub const UNTYPED: &str = "untyped";
+/// The name of the method of a proof that the kernel has replayed from the proof file, unless it is a table.
+pub const KEPT: &str = "kept";
 /// The name of the method of a written proof.
 pub const STEPS: &str = "steps";
 

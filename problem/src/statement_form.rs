@@ -76,9 +76,9 @@ impl StatementForm {
     }
 
     /// Whether a proof may rest on fairness. The automatic provers prove safety without liveness premises, but a written
-    /// proof may use any premise.
-    pub fn may_use_fairness(&self, is_written: bool) -> bool {
-        (self.has_actions && self.concludes_liveness) || (is_written && self.premises > Premises::Safety)
+    /// or kept proof may use any premise.
+    pub fn may_use_fairness(&self, is_given: bool) -> bool {
+        (self.has_actions && self.concludes_liveness) || (is_given && self.premises > Premises::Safety)
     }
 
     /// Whether it has premises that the vacuity checks do not see.

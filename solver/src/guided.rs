@@ -9,11 +9,12 @@
 //! ```
 //!
 //! Sound: the only answer is Z3's `unsat`, for the formulas of [`reading`] and [`instances`]. Those follow from the
-//! script, whichever instances are chosen, so [`relevance`] and [`matching`] need no trust.
+//! script, whichever instances are chosen, so [`relevance`], [`order`] and [`matching`] need no trust.
 
 mod ground;
 mod instances;
 mod matching;
+mod order;
 mod reading;
 mod relevance;
 mod syntax;
@@ -25,6 +26,7 @@ use z3::{SatResult, Solver};
 use self::ground::{Translation, Valuation};
 use self::instances::Instances;
 use self::matching::{Match, Matcher};
+use self::order::Order;
 use self::reading::Problem;
 use self::relevance::Tables;
 use self::terms::{Head, TermId, Terms};
@@ -52,6 +54,7 @@ struct Search {
     roots: Vec<TermId>,
     assumptions: Vec<Bool>,
     instances: Instances,
+    order: Order,
     /// The latest generation that is instantiated. It rises only when a model satisfies all instances up to it.
     level: u32,
     budget: u64,
@@ -80,8 +83,20 @@ impl Search {
             roots.push(assumption);
         }
         let instances = Instances::default();
+        let order = if script.is_shallow { Order::by_depth(&terms) } else { Order::Derivation };
         let budget = script.rlimit.into();
-        Ok(Self { terms, translation, solver, roots, assumptions, instances, level: 1, budget, overhead: 0 })
+        Ok(Self {
+            terms,
+            translation,
+            solver,
+            roots,
+            assumptions,
+            instances,
+            order,
+            level: 1,
+            budget,
+            overhead: 0,
+        })
     }
 
     fn spent(&self) -> u64 {
@@ -128,10 +143,12 @@ impl Search {
     fn next_matches(&mut self) -> Vec<Match> {
         let Some(model) = self.solver.get_model() else { return Vec::new() };
         let mut valuation = Valuation::new(&self.terms, &self.translation, model);
-        let tables = Tables::new(&self.terms, &self.roots, &self.instances, &mut valuation);
+        let mut tables = Tables::new(&self.terms, &self.roots, &self.instances, &mut valuation);
+        self.order.assign_generations(&self.terms, &mut tables);
         self.overhead += self.terms.len() as u64;
 
-        let mut matcher = Matcher::new(&self.terms, &tables, &self.instances, MATCHING_STEPS * self.left());
+        let mut matcher =
+            Matcher::new(&self.terms, &tables, &self.instances, &self.order, MATCHING_STEPS * self.left());
         let found = loop {
             let found = matcher.matches(self.level);
             if !found.is_empty() || !matcher.has_more {

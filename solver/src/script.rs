@@ -20,6 +20,8 @@ pub struct Script {
     pub mbqi: bool,
     /// Whether Z3's models select the instances of quantifiers, in place of its own instantiation.
     pub is_guided: bool,
+    /// Whether they prefer the instances at the shallowest terms to those with the shortest derivations.
+    pub is_shallow: bool,
     /// The costs up to which quantifiers are instantiated at once, and at all.
     pub depth: [u32; 2],
     /// The number of Boolean constants `h0`, `h1`, ... that are assumed. An unsat core lists their numbers.

@@ -151,14 +151,7 @@ fn an_infinite_set_may_not_be_assumed_finite() {
 #[test]
 fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
     let decomposed = example("---- MODULE Example ----\nEXTENDS Sum\nTHEOREM Own == TRUE\n====");
-    let step = |subject: &str, rule| Step {
-        subject: subject.to_owned(),
-        rule,
-        formulas: Vec::new(),
-        liveness: Vec::new(),
-        conjuncts: Vec::new(),
-        hints: [].into(),
-    };
+    let step = |subject: &str, rule| Step::new(subject, rule, Vec::new());
     let steps = vec![step("Small", Rule::Induction), step("Own", Rule::Deduction)];
     let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps };
     let certificate = Certificate::new(vec![proof]);

@@ -53,6 +53,9 @@ pub struct Prove {
     /// Fail unless every written proof step holds, and prove no theorem in another way than it is written
     #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
     pub require_steps: bool,
+    /// Keep the proofs in `FILE.paxproof`, from which later runs replay them without a search
+    #[arg(long, conflicts_with_all = ["only", "shard", "no_kernel"], help_heading = None::<&str>, hide_short_help = true)]
+    pub write: bool,
     /// Kernel options.
     #[command(flatten)]
     pub kernel: KernelOptions,
@@ -60,7 +63,7 @@ pub struct Prove {
 
 /// The options with which Apalache names what to check. A saved run or a certificate does not record them.
 #[derive(Clone, Debug, Args)]
-#[group(multiple = true, conflicts_with_all = ["shard", "save", "certificate"])]
+#[group(multiple = true, conflicts_with_all = ["shard", "save", "certificate", "write"])]
 pub struct ApalacheArguments {
     /// The initial predicate, in place of the configured specification
     #[arg(long, value_name = "NAME", value_parser = identifier, hide_short_help = true)]

@@ -172,8 +172,5 @@ fn read_conjuncts(file: &Path) -> Result<Vec<String>> {
 
 /// Writes the proof file of a run, if it has a table. Returns the name of that file.
 fn keep_proof(run: &Run) -> Result<Option<String>> {
-    let Some(certificate) = engine::kept::certificate(run) else { return Ok(None) };
-    let path = engine::kept::path(&run.problem);
-    project::proof_file::write(&path, &certificate)?;
-    Ok(Some(path.display().to_string()))
+    Ok(engine::kept::write(run)?.map(|path| path.display().to_string()))
 }

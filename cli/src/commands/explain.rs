@@ -15,7 +15,7 @@ use describe::{Request, module_diagnostics};
 use engine::conjuncts;
 use engine::driver;
 use lang::ids::Id;
-use problem::proof::{STEPS, UNTYPED};
+use problem::proof::{KEPT, STEPS, UNTYPED};
 use problem::select::{Selection, glob_of};
 use project::stdlib;
 use report::text::Style;
@@ -115,7 +115,9 @@ fn find_and_explain(
             // The premises of a liveness proof and the goals of the kernel exist only once the proof has been found.
             Err(_)
                 if is_liveness_premise(decomposition, pattern)
-                    || [UNTYPED, STEPS].iter().any(|method| pattern.contains(&format!(".{method}."))) =>
+                    || [UNTYPED, KEPT, STEPS]
+                        .iter()
+                        .any(|method| pattern.contains(&format!(".{method}."))) =>
             {
                 found = Some((decomposed, None));
                 break;

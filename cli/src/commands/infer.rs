@@ -75,8 +75,9 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     }
     let problem = checked.problem;
     let policy = Policy { kernel: args.waiver.demand(), ..Policy::default() };
-    let answer =
-        annotate::infer(&problem, &solving, search, policy.kernel, &|phase| watcher.start_phase(phase))?;
+    let answer = annotate::infer(&problem, &solving, search, policy.kernel, args.write, &|phase| {
+        watcher.start_phase(phase)
+    })?;
     let verdict =
         answer.proof_run().map(|run| describe::judge(run, &Request { policy, ..Request::default() }));
     watcher.finish();
@@ -90,6 +91,8 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     let original = &problem.sources.files[problem.ast.span.file].text;
     let edited = change.filter(|_| args.write).map(|change| change.apply(original));
     let (backup, saved) = emit::save_module(&problem, edited.as_deref());
+    let kept = answer.proof_run().filter(|_| args.write && saved == ExitStatus::Proved);
+    let saved = kept.map_or(saved, |run| emit::keep_proof(run, supervisor));
     let file = problem.file.display().to_string();
     let inference = InferenceReport {
         file: &file,

@@ -89,6 +89,9 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     if let Some(path) = &args.kernel.certificate {
         status = emit::report_error(write_certificate(path, &runs));
     }
+    if args.write {
+        status = runs.iter().map(|run| emit::keep_proof(run, supervisor)).fold(status, ExitStatus::and);
+    }
     let trusted_cache = session.cache().filter(|cache| !cache.is_shared_distrusted());
     if let (Some(path), Some(cache)) = (&args.save, trusted_cache) {
         let asked = RunParameters::new(&runs, &wanted, &args.solving.options());
@@ -226,6 +229,8 @@ pub struct ProveSettings<'a> {
     pub is_unconfigured: bool,
     /// What the kernel must check; if `None`, it is not asked.
     pub kernel: Option<Demand>,
+    /// Whether the proofs are to be kept.
+    pub wants_certificate: bool,
     /// The behaviors that the command line names.
     pub apalache: ApalacheOptions,
     /// The proofs to start from.
@@ -243,6 +248,7 @@ impl ProveSettings<'_> {
             steps: args.step_options(),
             is_rechecked: args.recheck,
             kernel: Some(args.kernel.demand()),
+            wants_certificate: args.write,
             ..Self::default()
         }
     }
@@ -329,6 +335,7 @@ pub fn prove_files(
             let request = driver::Request {
                 stored,
                 kernel: settings.kernel.unwrap_or(Demand::Waived),
+                wants_certificate: settings.wants_certificate,
                 ..driver::Request::new(problem, extras)
             };
             let mut run = driver::prove_with_premises(request, &selection, &shown)?;

@@ -52,6 +52,7 @@ impl StoredReport {
         let files = [save, &kernel.certificate, &output.counterexamples, &solving.dump_smt];
         let is_plain = output.reporting.format == ReportFormat::Human
             && style.detail == 1
+            && !args.write
             && output.reporting.emit.is_empty()
             && files.iter().all(|file| file.is_none());
         is_plain.then(|| Self::new(input.wanted(&[]), format!("{args:?} {style:?}")))?

@@ -140,6 +140,7 @@ mod tests {
             rlimit: 100,
             mbqi: false,
             is_guided: false,
+            is_shallow: false,
             depth: [1, 2],
             n_assumptions: 0,
         }

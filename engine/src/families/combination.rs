@@ -14,6 +14,7 @@ use verdict::exit::ExitStatus;
 use super::{is_usable, proved};
 use crate::confirm;
 use crate::driver::{LastChecks, Purpose, Request};
+use crate::kept::ProofFile;
 
 /// Combines the runs of a request, of which the widest comes first.
 ///
@@ -22,6 +23,7 @@ use crate::driver::{LastChecks, Purpose, Request};
 pub(super) fn combine(
     mut runs: Vec<Run>,
     request: &Request,
+    proof_file: &ProofFile,
     last_checks: LastChecks,
     solving: &Solving<'_>,
 ) -> Result<Run> {
@@ -43,7 +45,7 @@ pub(super) fn combine(
         if let Some(position) = choice.positions().find(|it| wants_scope && scoped.insert(*it)) {
             witnesses::check(&mut runs[position], solving.stop);
         } else if let Some(position) = choice.positions().find(|it| wants_kernel && confirmed.insert(*it)) {
-            confirm::check(&mut runs[position], request.kernel, solving)?;
+            confirm::check(&mut runs[position], request, proof_file, solving)?;
         } else {
             return Ok(choice.apply(runs));
         }

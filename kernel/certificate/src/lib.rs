@@ -68,6 +68,10 @@ pub struct Step {
     /// The formulas that the rule takes as arguments; see [`Rule`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub formulas: Vec<String>,
+    /// In a proof file, for a step that proves its theorem: the added assumptions that are reported for that theorem. The
+    /// kernel does not read this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assumptions: Option<Vec<String>>,
     /// For each liveness conclusion and each case of its violation, tactics up to a [`TailRule::End`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub liveness: Vec<Tactic>,
@@ -279,6 +283,9 @@ pub struct Attempt {
     /// and `mbqi` and `depth` have no effect.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub guided: bool,
+    /// Whether a guided query prefers the instances at the shallowest terms to those with the shortest derivations.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub shallow: bool,
     /// Where the extensionality axiom is instantiated.
     pub extensionality: Extensionality,
     /// The thresholds on instantiation cost, which grows with depth, for eager and for lazy quantifier
@@ -345,6 +352,11 @@ impl Family {
 }
 
 impl ModuleProof {
+    /// The last step that proves a theorem.
+    pub fn conclusion(&self, theorem: &str) -> Option<&Step> {
+        self.steps.iter().rfind(|step| step.is_conclusion() && step.subject == theorem)
+    }
+
     /// All formulas that the steps mention.
     pub fn formulas(&self) -> Vec<String> {
         let witnesses = self.steps.iter().flat_map(|step| step.hints.values()).flat_map(|it| &it.witness);
@@ -372,7 +384,17 @@ impl Step {
     /// An application of a rule, without tactics, conjuncts or hints.
     pub fn new(subject: &str, rule: Rule, formulas: Vec<String>) -> Self {
         let (liveness, conjuncts, hints) = Default::default();
-        Self { subject: subject.to_owned(), rule, formulas, liveness, conjuncts, hints }
+        Self { subject: subject.to_owned(), rule, formulas, assumptions: None, liveness, conjuncts, hints }
+    }
+
+    /// Whether it proves its subject, rather than something for later steps to use.
+    pub fn is_conclusion(&self) -> bool {
+        matches!(self.rule, Rule::Deduction | Rule::Induction | Rule::WellFounded | Rule::Instantiation)
+    }
+
+    /// Whether two steps state the same, however they prove it.
+    pub fn is_like(&self, other: &Self) -> bool {
+        (self.rule, &self.subject, &self.formulas) == (other.rule, &other.subject, &other.formulas)
     }
 
     /// The state predicates that its conjuncts come from.

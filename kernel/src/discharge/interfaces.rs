@@ -17,6 +17,8 @@ pub struct Query {
     pub mbqi: bool,
     /// See [`Attempt::guided`].
     pub is_guided: bool,
+    /// See [`Attempt::shallow`].
+    pub is_shallow: bool,
     /// See [`Attempt::depth`].
     pub depth: [u32; 2],
     /// The number of Boolean constants `h0`, `h1`, ... that the solver assumes. Each enables one hypothesis.

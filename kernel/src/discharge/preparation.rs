@@ -148,6 +148,7 @@ impl Discharger<'_> {
             script,
             mbqi: attempt.mbqi,
             is_guided: attempt.guided,
+            is_shallow: attempt.shallow,
             depth: attempt.depth,
             n_assumptions: assumed.len(),
         };

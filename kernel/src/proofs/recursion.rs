@@ -75,10 +75,7 @@ impl Proofs<'_> {
         let body = self.body_of(def, &params, &module.proofs.opaque)?;
 
         // Side condition 2 lets the equation hold in both states, and in every step of a proof.
-        let is_free = |part: &Term| matches!(part.op, Op::Variable(..) | Op::Symbol(Symbol::Fresh(_), _));
-        if body.subterms().iter().any(|part| is_free(part) && !call.args.contains(part)) {
-            return Err("it depends on a name that a step declares".to_owned());
-        }
+        require_closed(&call, &body)?;
         Ok(RecursiveOperator { def, params, call, body, measure: None })
     }
 
@@ -132,4 +129,13 @@ impl Proofs<'_> {
     fn body_of(&mut self, def: DefId, params: &[Term], expanded: &BTreeSet<DefId>) -> Result<Term> {
         Ok(as_value(self.translator.expanding(expanded, |translator| translator.body(def, params))?))
     }
+}
+
+/// An error unless a body depends on no variable and no constant of a step that its call lacks.
+pub(super) fn require_closed(call: &Term, body: &Term) -> Result<()> {
+    let is_free = |part: &Term| matches!(part.op, Op::Variable(..) | Op::Symbol(Symbol::Fresh(_), _));
+    if body.subterms().iter().any(|part| is_free(part) && !call.args.contains(part)) {
+        return Err("it depends on a name that a step declares".to_owned());
+    }
+    Ok(())
 }

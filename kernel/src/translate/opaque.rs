@@ -118,6 +118,15 @@ impl<'a> Translator<'a> {
         Ok(if has_other_calls { call } else { choice })
     }
 
+    /// An application of `f[x \in S] == e` as a written proof sees it, and its body with the symbol for `f`.
+    pub(crate) fn function_with_body(&mut self, id: DefId, args: &[Term]) -> Result<[Term; 2]> {
+        let function = self.cited_call(id, args.to_vec())?;
+        self.open.insert(id);
+        let body = self.body(id, args);
+        self.open.remove(&id);
+        Ok([function, body?])
+    }
+
     /// The symbol of a hidden definition, applied to its arguments and to all else that it reads.
     fn hidden_call(&mut self, id: DefId, args: Vec<Term>) -> Result<Term> {
         let Signature { reads, is_formula } = self.signature_of(id)?;

@@ -3,6 +3,7 @@
 //! Sound: the kernel proves a theorem from the source and from assumptions alone. Only formulas pass between it and the
 //! sorted prover, as candidates.
 
+mod kept;
 mod proofs;
 mod tables;
 
@@ -27,6 +28,7 @@ use untyped::table::Filling;
 pub use untyped::table::Reach;
 use untyped::{Lemma, Outcome, Request, Samples};
 
+pub use self::kept::KeptProofs;
 pub use self::tables::TablePass;
 
 /// The processor time of one query. A matching loop is slow to use up resource units.

@@ -10,6 +10,7 @@
 mod advisor;
 pub mod cores;
 pub mod outline;
+pub mod replay;
 pub mod search;
 mod selection;
 mod tactics;

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kernel::certificate::{Step, Tactic, Witness};
+use kernel::certificate::{ModuleProof, Step, Tactic, Witness};
 
 use crate::cores::Cores;
 
@@ -16,6 +16,8 @@ pub struct Outline {
     pub assumptions: Vec<String>,
     /// The name and span of each theorem whose written proof the kernel has checked.
     pub written: Vec<(String, lang::source::Span)>,
+    /// Its proof in the proof file. The steps that still succeed are taken as they are.
+    pub kept: ModuleProof,
     /// The sorts of the variables, as formulas.
     pub type_invariants: Vec<String>,
     /// The recursive definitions.

@@ -8,12 +8,14 @@ use indexmap::IndexSet;
 use kernel::certificate::{Certificate, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
 use kernel::{Advisor, Solver, Source};
+use untyped::citations::cite_by_text;
 use untyped::inductive_subset::{self, Answer};
 use untyped::triggers::Selective;
 
 use crate::advisor::{Portfolio, Repetition};
 use crate::cores::Cores;
 use crate::outline::{Method, Origin, Outline, RecursionOutline, TheoremOutline};
+use crate::replay;
 
 /// A certificate with the kernel's report on it, or why the kernel cannot read the module.
 pub type Found = Result<(Certificate, Report), LoadError>;
@@ -65,6 +67,7 @@ fn search_without(
                 search.written_proofs(source);
             }
             steps = search.steps;
+            cite_by_text(&mut steps, checker);
         })?;
         modules.push(ModuleProof {
             module: outline.module.clone(),
@@ -87,7 +90,10 @@ fn formulas(outline: &Outline) -> Vec<String> {
         all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
         all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
     }
-    outline.added_sums.iter().map(|(_, definition)| definition).chain(all).cloned().collect()
+    let kept = outline.kept.formulas();
+    let all: IndexSet<&String> =
+        outline.added_sums.iter().map(|(_, it)| it).chain(&kept).chain(all).collect();
+    all.into_iter().cloned().collect()
 }
 
 /// The name of a definition without the operators that it was copied for: `SelectSeq.F` for `SelectSeq[IsEven].F`.
@@ -117,7 +123,12 @@ type Open = BTreeSet<String>;
 impl Search<'_, '_> {
     fn module(&mut self) {
         let outline = self.outline;
-        if outline.theorems.is_empty() {
+        for step in &outline.kept.steps {
+            if replay::check(self.checker, step).is_some() {
+                self.steps.push(step.clone());
+            }
+        }
+        if outline.theorems.iter().all(|it| self.is_concluded(it)) {
             return;
         }
 
@@ -136,8 +147,11 @@ impl Search<'_, '_> {
         // their order, since each becomes a hypothesis of the next.
         // Liveness theorems fail most often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
-        let mut theorems: Vec<&TheoremOutline> =
-            outline.theorems.iter().filter(|it| it.method != Method::Steps).collect();
+        let mut theorems: Vec<&TheoremOutline> = outline
+            .theorems
+            .iter()
+            .filter(|it| it.method != Method::Steps && !self.is_concluded(it))
+            .collect();
         let is_extended = |theorem: &TheoremOutline| {
             let uses_it =
                 |other: &TheoremOutline| other.origin != Origin::Root && other.uses.contains(&theorem.name);
@@ -174,14 +188,14 @@ impl Search<'_, '_> {
             } else {
                 self.lemma(theorem, portfolio);
             }
-            let is_its_step = |it: &Step| {
-                it.subject == theorem.name
-                    && !matches!(it.rule, Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction)
-            };
-            if !self.steps.last().is_some_and(is_its_step) {
+            if !self.is_concluded(theorem) {
                 unconfirmed.insert(theorem.name.clone());
             }
         }
+    }
+
+    fn is_concluded(&self, theorem: &TheoremOutline) -> bool {
+        self.steps.iter().any(|step| step.is_conclusion() && step.subject == theorem.name)
     }
 
     /// Establishes the equations and the laws of the recursive definitions.
@@ -355,11 +369,7 @@ impl Search<'_, '_> {
     /// Repeats the untyped proof of a theorem. Returns whether that succeeds.
     fn repeat(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) -> bool {
         for step in &theorem.untyped {
-            let is_known = |it: &Step| {
-                (it.rule, &it.subject, &it.formulas) == (step.rule, &step.subject, &step.formulas)
-            };
-            if !self.steps.iter().any(is_known) && self.apply(step.clone(), &Repetition(&step.hints)).is_err()
-            {
+            if self.apply(step.clone(), &Repetition(&step.hints)).is_err() {
                 return false;
             }
         }
@@ -367,6 +377,9 @@ impl Search<'_, '_> {
     }
 
     fn apply(&mut self, step: Step, advisor: &dyn Advisor) -> Result<(), Open> {
+        if self.steps.iter().any(|known| known.is_like(&step) && known.conjuncts == step.conjuncts) {
+            return Ok(());
+        }
         let Step { subject, rule, .. } = &step;
         let discharged = self.checker.step(&step, advisor).map_err(|_| Open::new())?;
         tracing::debug!(subject, ?rule, n_goals = discharged.n_goals, open = ?discharged.open, "kernel step");

@@ -14,6 +14,7 @@ mod recursion;
 mod relevance;
 mod schemas;
 mod search;
+mod selections;
 
 use std::collections::{BTreeMap, BTreeSet};
 

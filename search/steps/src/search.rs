@@ -14,7 +14,7 @@ use untyped::triggers::Selective;
 use crate::citations::{Reach, for_corollary, select};
 use crate::portfolio::{self, COROLLARY, EARLY, EARLY_BARE, LATE, LATE_BARE, PROBE, Stage};
 use crate::recursion::Terminations;
-use crate::{ConnectedFirst, LeafResult, Outcome, Request, schemas};
+use crate::{ConnectedFirst, LeafResult, Outcome, Request, schemas, selections};
 
 /// The number of leaves whose obligations are in memory at once.
 const BATCH: usize = 64;
@@ -393,6 +393,8 @@ impl Search<'_> {
                     Some(format!("`DEF {}` has no effect: {reason}", self.module.defs[def].name));
             }
         }
+
+        selections::add_laws(&mut obligation, self.module, &selected.defs, &mut self.kernel);
 
         if stage.splits {
             obligation.split(&portfolio::is_action);

@@ -11,6 +11,7 @@
 
 mod assumptions;
 mod candidates;
+pub mod citations;
 mod clauses;
 pub mod inductive_subset;
 mod laws;

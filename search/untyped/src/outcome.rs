@@ -28,7 +28,7 @@ pub struct Outcome {
 /// The proof of a theorem.
 #[derive(Clone, Debug)]
 pub struct Proof {
-    /// Its steps in a certificate. The last is the joint induction.
+    /// Its steps in a certificate, unless the proof file has them. The last is the joint induction.
     pub steps: Vec<Step>,
     /// The conjuncts of that induction, from which a later search can repeat it.
     pub lemmas: Vec<Lemma>,

@@ -177,9 +177,10 @@ impl Pool {
     }
 
     fn check(&self, worker: &mut dyn Backend, query: &Query) -> Option<QueryResult> {
-        let Query { ref script, rlimit, mbqi, is_guided, depth, n_assumptions } = *query;
+        let Query { ref script, rlimit, mbqi, is_guided, is_shallow, depth, n_assumptions } = *query;
         let overhead = QUERY_COST + script.len() as u64 / BYTES_PER_UNIT;
-        let script = Script { text: script.clone(), rlimit, mbqi, is_guided, depth, n_assumptions };
+        let script =
+            Script { text: script.clone(), rlimit, mbqi, is_guided, is_shallow, depth, n_assumptions };
         // A guided query has no matching loop, so it may have the time that its budget stands for, even on a slow machine.
         let extra = if is_guided {
             budget::Work::KernelUnit.times(SLOWDOWN * u64::from(rlimit))
@@ -220,8 +221,12 @@ impl Solver for Pool {
     }
 
     fn solve(&self, queries: &[Query]) -> Vec<Answer> {
-        let key = |Query { script, rlimit, mbqi, is_guided, depth, .. }: &Query| {
-            let method = if *is_guided { "guided".to_owned() } else { format!("{mbqi} {depth:?}") };
+        let key = |Query { script, rlimit, mbqi, is_guided, is_shallow, depth, .. }: &Query| {
+            let method = match (is_guided, is_shallow) {
+                (true, true) => "shallow".to_owned(),
+                (true, false) => "guided".to_owned(),
+                (false, _) => format!("{mbqi} {depth:?}"),
+            };
             blake3::hash(format!("{} {rlimit} {method} {script}", self.build).as_bytes()).to_hex().to_string()
         };
         let keys: Vec<String> = queries.iter().map(key).collect();
@@ -254,7 +259,7 @@ impl Solver for Pool {
 
 /// A query as a file for the `z3` program, with the options that it was solved with.
 pub fn to_smtlib(query: &Query, limits: Limits) -> String {
-    let Query { script, rlimit, mbqi, is_guided, depth: [eager, lazy], n_assumptions } = query;
+    let Query { script, rlimit, mbqi, is_guided, depth: [eager, lazy], n_assumptions, .. } = query;
     let mut text = String::new();
     if *is_guided {
         text.push_str(

@@ -83,6 +83,8 @@ pub(crate) struct Stage {
     compares_levels: bool,
     /// Whether models select the instances. That costs more for an easy goal, and far less for one with many quantifiers.
     is_guided: bool,
+    /// Whether they prefer shallow terms, and so follow a long argument through many hypotheses.
+    is_shallow: bool,
     /// Whether it has only the assumptions and axioms that neighboring goals have used. Each idle one gives further terms.
     is_lean: bool,
     definitions: Definitions,
@@ -101,6 +103,7 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
         counts_members: false,
         compares_levels: false,
         is_guided: false,
+        is_shallow: false,
         is_lean: false,
         definitions: Definitions::Expanded,
         depth: [12, 24],
@@ -145,12 +148,20 @@ const GUIDED_TYPES: Stage = Stage {
 };
 const GUIDED_STATED: Stage =
     Stage { selection: Selection::Stated, hides_arithmetic: true, rlimit: 1_500_000, ..GUIDED_TYPES };
-const GUIDED_SUPPORT: Stage = Stage { selection: Selection::Support, rlimit: 1_500_000, ..GUIDED_TYPES };
-const GUIDED_FEW: Stage = Stage { hides_arithmetic: true, rlimit: 600_000, ..GUIDED_SUPPORT };
+const GUIDED_FEW: Stage = Stage { selection: Selection::Support, hides_arithmetic: true, ..GUIDED_TYPES };
 const GUIDED_LEAN: Stage = Stage { is_lean: true, rlimit: 1_500_000, ..GUIDED_FEW };
-const GUIDED_MEMBERS: Stage = Stage { triggers: Triggers::Members, rlimit: SHORT, ..GUIDED_STATED };
 const GUIDED_ALL: Stage = Stage { selection: Selection::All, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_LONGER: Stage = Stage { rlimit: 10_000_000, ..GUIDED_STATED };
+
+/// The stages that prefer shallow terms. Idle hypotheses cost them little, so they have all.
+const SHALLOW: Stage = Stage {
+    is_shallow: true,
+    triggers: Triggers::Members,
+    hides_arithmetic: true,
+    rlimit: SHORT,
+    ..GUIDED_ALL
+};
+const SHALLOW_LONGER: Stage = Stage { rlimit: 6_000_000, ..SHALLOW };
 
 /// For a bound on a size for each number of a range, where a member that moves up has been counted one level below.
 /// Every two sizes are compared, so it has no axiom that would add a set.
@@ -166,20 +177,17 @@ const OF_COMPLETE: &[Stage] = &[
     FOLDED_TYPES,
     NAMED,
     GUIDED_FEW,
-    GUIDED_MEMBERS,
+    SHALLOW,
     GUIDED_TYPES,
     ALL,
     GUIDED_LEAN,
     GUIDED_STATED,
-    GUIDED_SUPPORT,
-    GUIDED_ALL,
-    DEEP,
+    SHALLOW_LONGER,
     UNSIMPLIFIED,
     GUIDED_LONGER,
 ];
 const OF_IMPLIED: &[Stage] = &[STATED, ALL, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
-const OF_IMPLIED_IF_COMPLETE: &[Stage] =
-    &[NAMED, ALL, GUIDED_MEMBERS, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
+const OF_IMPLIED_IF_COMPLETE: &[Stage] = &[NAMED, ALL, SHALLOW, GUIDED_STATED, SHALLOW_LONGER, UNSIMPLIFIED];
 const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, GUIDED_STATED, DEEP];
 const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
@@ -554,7 +562,9 @@ pub(crate) fn law_attempts(
     let stages: &[Stage] = if rule == Rule::Law { &[STATED] } else { &[CLAUSES, ALL, GUIDED_ALL] };
     let attempt = |stage: &Stage| {
         let mut attempt = with_facts(*stage, mentioned.clone(), context, axioms, withheld);
-        attempt.using.retain(|it| !it.starts_with(PRODUCT));
+        // A law of thresholds is about whole sets. The axioms that count single members would only make further ones.
+        let counts_members = |name: &str| matches!(name, "axiom OneMore" | "axiom AtMostOne");
+        attempt.using.retain(|it| !(it.starts_with(PRODUCT) || rule == Rule::Law && counts_members(it)));
         attempt
     };
     stages.iter().map(attempt).collect()
@@ -638,6 +648,7 @@ fn with_facts(
         linear: stage.hides_arithmetic,
         ends: stage.has_ends,
         guided: stage.is_guided,
+        shallow: stage.is_shallow,
         predecessors: stage.compares_levels,
         laws: mentions(&["Choose", "%"]),
         simplify: stage.simplifies,

@@ -3,7 +3,7 @@
 use indexmap::{IndexMap, IndexSet};
 use rustc_hash::FxBuildHasher;
 
-use super::terms::{Head, Sort, TermId, Terms};
+use super::terms::{Head, Sort, SymbolId, TermId, Terms};
 
 /// A quantifier with its parameters, and a term for each of its variables.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -26,6 +26,8 @@ pub(super) struct Instances {
     pub(super) asserted: Vec<Asserted>,
     /// The positions of the instances that a term is a cause of.
     caused_by: IndexMap<TermId, Vec<usize>, FxBuildHasher>,
+    /// The number of instances of each quantifier, by its predicate.
+    counts: IndexMap<SymbolId, u32, FxBuildHasher>,
 }
 
 impl Instances {
@@ -51,9 +53,17 @@ impl Instances {
         }
         self.asserted.push(Asserted { atom, body, n_causes: causes.len(), generation });
         self.known.insert(instance);
+        if let Head::Symbol(predicate) = terms.node(atom).head {
+            *self.counts.entry(predicate).or_default() += 1;
+        }
 
         let unless = terms.make(Head::Not, vec![atom]);
         Ok(terms.make(Head::Or, vec![unless, body]))
+    }
+
+    /// The number of instances of the quantifier that a predicate stands for, with any parameters.
+    pub(super) fn count(&self, predicate: SymbolId) -> u32 {
+        self.counts.get(&predicate).copied().unwrap_or_default()
     }
 
     pub(super) fn contains(&self, instance: &Instance) -> bool {

@@ -5,11 +5,12 @@ use rustc_hash::FxBuildHasher;
 
 use super::ground::{Value, compute};
 use super::instances::{Instance, Instances};
+use super::order::Order;
 use super::relevance::{Column, Entry, Tables};
 use super::terms::{Head, Quantifier, Sort, SymbolId, TermId, Terms};
 
-/// The most instances of one quantifier in a round. The next model often satisfies the others.
-const MAX_INSTANCES: usize = 8;
+/// The matches of one quantifier that suffice for a round.
+const ENOUGH: usize = 8;
 /// The further steps in which a quantifier that has that many looks for false ones, which are better.
 const PATIENCE: u64 = 2_000;
 /// The generations beyond the level in which false instances are sought.
@@ -31,6 +32,7 @@ pub(super) struct Matcher<'a> {
     terms: &'a Terms,
     tables: &'a Tables,
     known: &'a Instances,
+    order: &'a Order,
     /// The arguments of the applications that are being evaluated.
     stack: Vec<Value>,
     /// The last value of each part of a quantifier, with the binding for which it was computed.
@@ -72,12 +74,19 @@ struct Goal {
 }
 
 impl<'a> Matcher<'a> {
-    pub(super) fn new(terms: &'a Terms, tables: &'a Tables, known: &'a Instances, max_steps: u64) -> Self {
+    pub(super) fn new(
+        terms: &'a Terms,
+        tables: &'a Tables,
+        known: &'a Instances,
+        order: &'a Order,
+        max_steps: u64,
+    ) -> Self {
         let evaluated = vec![(0, None); terms.len()];
         Self {
             terms,
             tables,
             known,
+            order,
             stack: Vec::new(),
             evaluated,
             binding: 0,
@@ -92,26 +101,28 @@ impl<'a> Matcher<'a> {
     pub(super) fn matches(&mut self, level: u32) -> Vec<Match> {
         self.has_more = false;
         let mut all = Vec::new();
-        for (symbol, table) in self.terms.symbols.iter().zip(&self.tables.of_symbols) {
+        for (position, (symbol, table)) in self.terms.symbols.iter().zip(&self.tables.of_symbols).enumerate()
+        {
             let Some(quantifier) = &symbol.quantifier else { continue };
+            let quota = self.order.quota(quantifier, self.known.count(SymbolId(position)));
             for (parameters, entry) in table.iter().filter(|(_, entry)| entry.value != 0) {
                 let mut search = Search::new(quantifier, entry.term, parameters, level, self.max_steps);
-                self.match_triggers(&mut search, entry);
+                self.match_triggers(&mut search, entry, quota.weight);
                 search.undecided.sort_by_key(|it| it.generation);
-                all.extend(search.falsified.into_iter().chain(search.undecided).take(MAX_INSTANCES));
+                all.extend(search.falsified.into_iter().chain(search.undecided).take(quota.n_instances));
             }
         }
         all
     }
 
-    fn match_triggers(&mut self, search: &mut Search<'_>, atom: &Entry) {
+    fn match_triggers(&mut self, search: &mut Search<'_>, atom: &Entry, weight: u32) {
         self.binding += 1;
         let triggers = &search.quantifier.triggers;
         let penalties: Vec<u32> =
             triggers.iter().map(|it| it.iter().map(|term| self.penalty(*term)).sum()).collect();
         let least = penalties.iter().copied().min().unwrap_or(0);
         for (trigger, penalty) in triggers.iter().zip(penalties) {
-            search.weight = search.quantifier.weight + penalty - least;
+            search.weight = weight + penalty - least;
             search.goals =
                 trigger.iter().rev().map(|pattern| Goal { pattern: *pattern, target: None }).collect();
             self.solve(search, atom.generation);
@@ -227,9 +238,9 @@ impl<'a> Matcher<'a> {
 
         if is_false { &mut search.falsified } else { &mut search.undecided }
             .push(Match { instance, generation });
-        if search.falsified.len() >= MAX_INSTANCES {
+        if search.falsified.len() >= ENOUGH {
             search.last_step = 0;
-        } else if search.visited.len() >= MAX_INSTANCES {
+        } else if search.visited.len() >= ENOUGH {
             search.last_step = search.last_step.min(self.n_steps + PATIENCE);
         }
     }

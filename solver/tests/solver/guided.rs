@@ -14,9 +14,20 @@ const DECLARATIONS: &str = "(declare-sort U 0) (declare-const a U) (declare-cons
 const BUDGET: u32 = 30_000;
 
 fn check(assertions: &str) -> Result<Check, SolverError> {
+    check_in_order(assertions, false)
+}
+
+fn check_in_order(assertions: &str, is_shallow: bool) -> Result<Check, SolverError> {
     let text = format!("{DECLARATIONS}{assertions}");
-    let script =
-        Script { text, rlimit: BUDGET, mbqi: false, is_guided: true, depth: [0, 0], n_assumptions: 3 };
+    let script = Script {
+        text,
+        rlimit: BUDGET,
+        mbqi: false,
+        is_guided: true,
+        is_shallow,
+        depth: [0, 0],
+        n_assumptions: 3,
+    };
     Z3::new()?.check_script(&script, limits())
 }
 
@@ -41,6 +52,27 @@ fn a_matching_loop_ends_at_the_budget_with_a_reproducible_cost() {
     assert!(matches!(first.answer, Answer::Unknown(_)));
     assert!((BUDGET..2 * BUDGET).contains(&first.rlimit.try_into().unwrap()), "{}", first.rlimit);
     assert_eq!(first.rlimit, run().rlimit);
+}
+
+#[test]
+fn the_order_of_depth_finishes_a_long_argument_about_one_value_among_endless_witnesses() {
+    let witnesses = "(declare-fun g (U) U) (assert (p a))
+        (assert (forall ((x U)) (! (and (p (f x)) (p (g x))) :pattern ((p x)) :weight 3)))
+        (assert (forall ((x U) (y U)) (! (r x (f y)) :pattern ((p x) (p y)))))
+        (declare-fun q0 (U) Bool) (assert (q0 a))";
+    let link = |n: u32| {
+        let next = n + 1;
+        format!(
+            "(declare-fun q{next} (U) Bool) (assert (forall ((x U)) (! (=> (q{n} x) (q{next} x)) :pattern ((q{n} x)))))"
+        )
+    };
+    let is_proved = |denied: &str, is_shallow| {
+        let text = format!("{witnesses} {} (assert (not {denied}))", String::from_iter((0..40).map(link)));
+        matches!(check_in_order(&text, is_shallow).unwrap().answer, Answer::Unsat { .. })
+    };
+    assert!(is_proved("(q40 a)", true));
+    assert!(!is_proved("(q40 b)", true));
+    assert!(!is_proved("(q40 a)", false));
 }
 
 #[test]

@@ -90,7 +90,7 @@ pub struct Invariant {
 }
 
 /// Infers conjuncts with which the properties of a module are proved, passing progress messages to
-/// `report_progress`.
+/// `report_progress`. If it `wants_certificate`, the run of a proof is ready for the proof file.
 ///
 /// Returns an error if the module has no theorem about a specification.
 pub fn infer(
@@ -98,6 +98,7 @@ pub fn infer(
     solving: &Solving<'_>,
     options: Options,
     kernel: Demand,
+    wants_certificate: bool,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &problem.typed else { bail!("the module has errors") };
@@ -109,7 +110,7 @@ pub fn infer(
         // The cached proof is the one that `prove` has printed. Other options ask for another one.
         let stored = (options != Options { time: options.time, ..Options::default() }).then(fresh_start);
         driver::prove(
-            Request { purpose: Purpose::Infer(options), stored, kernel, ..problem.into() },
+            Request { purpose: Purpose::Infer(options), stored, kernel, wants_certificate, ..problem.into() },
             &Selection::default(),
             &solving,
         )
@@ -147,7 +148,11 @@ pub fn infer(
     report_progress("proving the edited module");
     let (change, edited) = edit::add(problem, typed, &premises, Some(&run))?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
-    let request = Request { kernel: if is_complete { kernel } else { Demand::Waived }, ..edited.into() };
+    let request = Request {
+        kernel: if is_complete { kernel } else { Demand::Waived },
+        wants_certificate,
+        ..edited.into()
+    };
     let second = driver::prove(request, &selection, &solving.without(Techniques::INFERENCE))?;
 
     if is_complete && are_proved(&second, &targets) && are_proved(&second, &change.theorems) {

@@ -157,6 +157,7 @@ fn reject_options_of_files(args: &Prove) -> Result<()> {
         ("--only", !args.solving.only.is_empty()),
         ("--shard", args.shard.is_some()),
         ("--save", args.save.is_some()),
+        ("--write", args.write),
         ("--certificate", args.kernel.certificate.is_some()),
     ];
     if let Some((option, _)) = options.iter().find(|(_, is_given)| *is_given) {

@@ -201,7 +201,7 @@ fn with_lines_of(table: &ModuleProof, old: &ModuleProof) -> ModuleProof {
 }
 
 /// The implicit assumptions that a table may make. A theorem may need a conjunct that holds only with those of another.
-fn offered(ledger: &Ledger) -> Assumptions {
+pub(super) fn offered(ledger: &Ledger) -> Assumptions {
     let mut offered = ledger.excluding_assumptions();
     offered.extend(ledger.offer().granted.clone());
     offered.extend(ledger.table_assumptions().clone());

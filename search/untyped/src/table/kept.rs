@@ -11,6 +11,7 @@ use kernel::{GoalId, goal_name};
 
 use super::{Filler, Filling};
 use crate::Request;
+use crate::citations::cite_by_text;
 use crate::outcome::Outcome;
 use crate::proposals::{Class, Proposal};
 use crate::search::{Conjuncts, Search};
@@ -144,30 +145,13 @@ pub(super) fn certificates(
         }
     }
 
-    let added: Vec<(&str, &str)> = checker.assumed().filter_map(|(name, text)| Some((name, text?))).collect();
     let proved = own().filter(|name| result.proofs.contains_key(**name));
     let deductions: Vec<Step> = proved.map(|name| Step::new(name, Rule::Deduction, Vec::new())).collect();
     [with_attempts, with_cores].map(|step| {
         let mut steps = crate::laws::used(laws, &step);
         steps.push(step);
         steps.extend_from_slice(&deductions);
-        let assumptions = cite_by_text(&mut steps, &added);
+        let assumptions = cite_by_text(&mut steps, checker);
         ModuleProof { module: request.source.root.name.text.clone(), assumptions, steps }
     })
-}
-
-/// Replaces the name of each added assumption by its text, which does not depend on the others. Returns the cited ones.
-fn cite_by_text(steps: &mut [Step], added: &[(&str, &str)]) -> Vec<String> {
-    let mut cited = BTreeSet::new();
-    for hint in steps.iter_mut().flat_map(|step| step.hints.values_mut()) {
-        for name in &mut hint.using {
-            if let Some(position) = added.iter().position(|(known, _)| known == name) {
-                added[position].1.clone_into(name);
-                cited.insert(position);
-            }
-        }
-        hint.using.sort();
-        hint.using.dedup();
-    }
-    cited.into_iter().map(|position| added[position].1.to_owned()).collect()
 }
