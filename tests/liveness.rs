@@ -43,6 +43,7 @@ fn is_confirmed(run: &Run, name: &str) -> bool {
     let types = sorted_prover::outline::type_invariants::type_invariants(&decomposition.program.module);
     let formulas: Vec<String> = liveness.iter().flat_map(Tactic::formulas).chain(&types).cloned().collect();
     let step = |rule, formulas| Step {
+        assumptions: None,
         subject: name.to_owned(),
         rule,
         formulas,

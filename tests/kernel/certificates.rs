@@ -313,6 +313,7 @@ fn a_type_premise_only_gives_shapes() {
         let using = vec!["premise".to_owned()];
         let attempt = Attempt { using, depth: [8, 30], rlimit: 60_000, ..Attempt::default() };
         let step = Step {
+            assumptions: None,
             subject: "Same".to_owned(),
             rule: Rule::Deduction,
             formulas: vec![premise.to_owned()],

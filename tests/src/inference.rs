@@ -33,6 +33,7 @@ pub fn summarize_inference(
         &local_solving(&Stop::default()),
         Options { time, ..Options::default() },
         verdict::gate::Demand::Waived,
+        false,
         &|_| {},
     ) {
         Ok(answer) => match answer.outcome {
