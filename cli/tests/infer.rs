@@ -36,6 +36,18 @@ fn write_lock_module(name: &str, text: &str) -> String {
     file.to_string_lossy().into_owned()
 }
 
+/// The file that `--write` has left is replayed, and the module is proved without it too.
+fn assert_proved_with_and_without_proof_file(file: &str) {
+    let assert_proved = |how: &str| {
+        let (code, output) = run(&[file]);
+        let last_line = format!("PROVED: 2 theorems for all sizes of `Proc`; {how}");
+        assert_eq!((code, output.lines().last()), (0, Some(last_line.as_str())), "{output}");
+    };
+    assert_proved("proved by the kernel; 1 caveat");
+    fs::remove_file(file.replace(".tla", ".paxproof")).expect("a proof file");
+    assert_proved("confirmed by the kernel");
+}
+
 #[test]
 fn write_produces_a_proved_module_and_a_backup() {
     // Line endings are preserved.
@@ -55,12 +67,7 @@ fn write_produces_a_proved_module_and_a_backup() {
         assert!(written.contains(MISSING));
         assert_eq!(written.matches('\n').count(), written.lines().count());
         assert_eq!(written.contains('\r'), text.contains('\r'));
-        let (code, output) = run(&[&file]);
-        assert_eq!(
-            (code, output.lines().last()),
-            (0, Some("PROVED: 2 theorems for all sizes of `Proc`; confirmed by the kernel")),
-            "{output}"
-        );
+        assert_proved_with_and_without_proof_file(&file);
         // A second run infers nothing and leaves the module unchanged.
         assert_eq!(run(&["infer", &file, "--write"]).0, 0);
         assert_eq!(fs::read_to_string(&file).expect("the module"), written);
@@ -80,12 +87,7 @@ Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
     assert!(
         fs::read_to_string(&file).expect("the module").contains("THEOREM Inductive == Spec => []IndInv\n")
     );
-    let (code, output) = run(&[&file]);
-    assert_eq!(
-        (code, output.lines().last()),
-        (0, Some("PROVED: 2 theorems for all sizes of `Proc`; confirmed by the kernel")),
-        "{output}"
-    );
+    assert_proved_with_and_without_proof_file(&file);
 }
 
 #[test]

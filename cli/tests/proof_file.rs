@@ -368,3 +368,19 @@ fn a_forged_step_uses_nothing_that_its_theorem_may_not() {
     assert_ne!(code("THEOREM Few == Top < 5 OMITTED\nTHEOREM Low == Top < 5", &[], "Few"), 0);
     assert_ne!(code("THEOREM Low == Top < 5", &["Top < 5"], "Top < 5"), 0);
 }
+
+#[test]
+fn a_forged_file_adds_no_assumption_through_an_extended_module() {
+    let base = json!({"module": "Base", "assumptions": ["Top < 5"], "steps": []});
+    let step = json!({"subject": "Low", "rule": "deduction", "assumptions": []});
+    let file = json!({"paxprove_certificate": 1, "modules": [base, {"module": "Small", "steps": [step]}]});
+    let files = [
+        ("Base.tla", "---- MODULE Base ----\nEXTENDS Integers\nCONSTANT Top\n===="),
+        ("Small.tla", "---- MODULE Small ----\nEXTENDS Base\nTHEOREM Low == Top < 5\n===="),
+        ("Small.paxproof", &file.to_string()),
+    ];
+    let folder = project("forged-base", &files);
+    let confirm = "confirm Small.tla --certificate Small.paxproof";
+    assert_output(&mut command_in(&folder, confirm), 3, "assuming `ASSUME Top < 5`");
+    assert_output(&mut command_in(&folder, "Small.tla --kernel"), 1, "REFUTED");
+}

@@ -158,10 +158,7 @@ impl KernelRun<'_> {
         let mut outlines = outlines::outlines(run);
         let mut source = run.kernel_source();
         if self.is_whole {
-            for outline in &mut outlines {
-                let mut kept = self.proof_file.modules(&run.problem).iter();
-                outline.kept = kept.find(|it| it.module == outline.module).cloned().unwrap_or_default();
-            }
+            outlines::add_kept(&mut outlines, self.proof_file.modules(&run.problem), &run.problem);
         } else {
             // `confirm` checks the written proofs of the root module only, so a saved certificate must do without these.
             source.proved.extend(outlines.iter().map(|it| (it.module.clone(), it.written.clone())));

@@ -60,8 +60,9 @@ pub fn model_of_premises(spec: &ParsedSpec, base: &Config, fact: &Fact) -> Optio
     }
     let formula_in =
         |module| if is_property { exported_definition(module, &fact.name) } else { statement(module, fact) };
-    let (owner, whole) =
-        extended_modules(spec).into_iter().find_map(|module| Some((module, formula_in(module)?)))?;
+    let (owner, whole) = extended_modules(&spec.root, &spec.library)
+        .into_iter()
+        .find_map(|module| Some((module, formula_in(module)?)))?;
 
     // The first premise of a configured property is the configured specification.
     let mut items = Vec::new();
@@ -150,8 +151,9 @@ pub fn no_model(theorem: &Fact) -> String {
 
 /// A module and a configuration that check only one theorem, with the constants and constraints of `base`.
 pub fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Option<(ParsedSpec, Config)> {
-    let (owner, statement) =
-        extended_modules(&spec).into_iter().find_map(|module| Some((module, statement(module, fact)?)))?;
+    let (owner, statement) = extended_modules(&spec.root, &spec.library)
+        .into_iter()
+        .find_map(|module| Some((module, statement(module, fact)?)))?;
     let implication = implication(owner, base, &statement).filter(|_| is_temporal(&spec, fact));
     let owner = owner.name.clone();
     let mut config = Config {
@@ -211,13 +213,13 @@ fn is_temporal(spec: &ParsedSpec, fact: &Fact) -> bool {
 }
 
 /// The root module and the modules that it extends, directly or not. It can name what their theorems name.
-fn extended_modules(spec: &ParsedSpec) -> Vec<&ast::Module> {
-    let mut modules = vec![&spec.root];
-    let mut names: Vec<&Name> = spec.root.extends.iter().collect();
+pub fn extended_modules<'a>(root: &'a ast::Module, library: &'a [ast::Module]) -> Vec<&'a ast::Module> {
+    let mut modules = vec![root];
+    let mut names: Vec<&Name> = root.extends.iter().collect();
     while let Some(name) = names.pop() {
         let is_named = |module: &&ast::Module| module.name.text == name.text;
         if !modules.iter().any(is_named)
-            && let Some(module) = spec.library.iter().find(is_named)
+            && let Some(module) = library.iter().find(is_named)
         {
             modules.push(module);
             names.extend(&module.extends);

@@ -3,6 +3,9 @@
 use audit::run::Run;
 use confirm::cores::Core;
 use confirm::outline::{Method, Origin, Outline, TheoremOutline};
+use instances::theorems::extended_modules;
+use kernel::certificate::{ModuleProof, Rule};
+use problem::Problem;
 use problem::assumption_texts::is_about_module;
 use problem::ledger::ReportedGoal;
 use problem::proof::GoalKind;
@@ -37,6 +40,29 @@ pub(crate) fn of_import(run: &Run) -> Vec<Outline> {
         outline.assumptions.retain(|assumption| assumption.starts_with("IsFiniteSet"));
     }
     all
+}
+
+/// Gives the outlines of a run the proofs of its proof file. A run that has replayed those has imported no module itself.
+pub(super) fn add_kept(outlines: &mut Vec<Outline>, kept: &[ModuleProof], problem: &Problem) {
+    // An assumption for an extended module would be one of the run's own, which the report does not list.
+    let extended = extended_modules(&problem.ast, &problem.library);
+    let is_imported = |name: &String| {
+        problem.library.iter().any(|it| it.name.text == *name)
+            && extended.iter().all(|it| it.name.text != *name)
+    };
+    for proof in kept {
+        let mut kept = proof.clone();
+        // Only the outline says which type premises a lemma may have.
+        kept.steps.retain(|step| step.rule != Rule::Deduction || step.formulas.is_empty());
+        if let Some(outline) = outlines.iter_mut().find(|it| it.module == proof.module) {
+            outline.kept = kept;
+        } else if is_imported(&proof.module) {
+            let module = proof.module.clone();
+            let imported =
+                Outline { module, assumptions: proof.assumptions.clone(), kept, ..Outline::default() };
+            outlines.insert(outlines.len() - 1, imported);
+        }
+    }
 }
 
 fn own_outline(run: &Run) -> Outline {

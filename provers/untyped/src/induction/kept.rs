@@ -116,7 +116,11 @@ fn proof(
     let is_lemma = |name: &String| {
         assumptions.contains(name) && problem.theorems().any(|it| problem.facts()[it].name == *name)
     };
-    if !assumed.iter().all(|it| earlier.contains(it) || is_lemma(it)) {
+    // An assumption that a file adds to an extended module is one of this module too.
+    let is_added = |premise: &String| added.iter().any(|it| *premise == format!("ASSUME {it}"));
+    if !assumed.iter().all(|it| earlier.contains(it) || is_lemma(it))
+        || !report.assumptions.iter().all(is_added)
+    {
         return None;
     }
 
