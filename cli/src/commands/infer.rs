@@ -76,7 +76,7 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     let problem = checked.problem;
     let policy = Policy { kernel: args.waiver.demand(), ..Policy::default() };
     let answer = annotate::infer(&problem, &solving, search, policy.kernel, args.write, &|phase| {
-        watcher.start_phase(phase)
+        watcher.start_phase(phase);
     })?;
     let verdict =
         answer.proof_run().map(|run| describe::judge(run, &Request { policy, ..Request::default() }));
