@@ -1,5 +1,6 @@
 //! Tests of the proof file: `--write` keeps the proofs in it, later runs replay it, and nothing in it is trusted.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -383,4 +384,27 @@ fn a_forged_file_adds_no_assumption_through_an_extended_module() {
     let confirm = "confirm Small.tla --certificate Small.paxproof";
     assert_output(&mut command_in(&folder, confirm), 3, "assuming `ASSUME Top < 5`");
     assert_output(&mut command_in(&folder, "Small.tla --kernel"), 1, "REFUTED");
+}
+
+#[test]
+fn prove_keeps_the_cells_of_a_theorem_that_is_still_open() {
+    let module = r"---- MODULE Open ----
+EXTENDS Integers
+VARIABLES x, y
+Spec == x = 0 /\ y = 0 /\ [][(x' = x + 1 /\ y' = y) \/ (x' = 0 /\ y' = 0)]_<<x, y>>
+THEOREM Typed == Spec => [](x \in Nat /\ y \in 0..1)
+THEOREM Hard == Spec => [](x < 100000000000)
+====";
+    let folder = project("open", &[("Open.tla", module)]);
+    assert_output(&mut command_in(&folder, "try Open.tla --write --search 1"), 3, "kept in `Open.paxproof`");
+    let cells = || {
+        BTreeSet::from_iter(
+            read(&folder, "Open.paxproof").lines().filter(|it| it.contains(".Hard\":")).map(str::to_owned),
+        )
+    };
+    let before = cells();
+    assert!(!before.is_empty());
+
+    assert_output(&mut command_in(&folder, "Open.tla --write --search 0"), 3, "kept in `Open.paxproof`");
+    assert_eq!(cells(), before);
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::Result;
 use audit::assumptions::added_assumptions;
 use audit::run::Run;
-use kernel::certificate::{Certificate, ModuleProof, Rule, Step};
+use kernel::certificate::{Certificate, ModuleProof, Origin, Rule, Step};
 use lang::ast::UnitKind;
 use problem::Problem;
 use project::proof_file;
@@ -25,7 +25,7 @@ pub fn write(run: &Run) -> Result<Option<PathBuf>> {
     // The run has warned of a file that cannot be read.
     let ProofFile(old) = ProofFile::of(proof_file::read(&path).unwrap_or_default().as_ref(), &run.problem);
     for (family, modules) in old {
-        carry_over(&mut families, Certificate { family, ..Certificate::new(modules) }, &run.problem);
+        carry_over(&mut families, Certificate { family, ..Certificate::new(modules) }, run);
     }
     let wider = families.split_off(1);
     proof_file::write(&path, &Certificate { wider, ..families.remove(0) })?;
@@ -51,7 +51,11 @@ fn tables(run: &Run) -> Option<ModuleProof> {
 
 /// The proofs that the kernel has confirmed, with the assumptions of each theorem.
 fn confirmed(run: &Run) -> Option<Vec<ModuleProof>> {
-    let mut modules = run.proof.as_ref()?.certificates.first()?.modules.clone();
+    // Those of the wider families follow its own, which it lacks if it has proved nothing itself.
+    let certificates = &run.proof.as_ref()?.certificates;
+    let n_wider: usize =
+        run.wider().iter().flat_map(|it| &it.run.proof).map(|it| it.certificates.len()).sum();
+    let mut modules = certificates.first().filter(|_| certificates.len() > n_wider)?.modules.clone();
     let own = modules.last_mut().filter(|it| it.steps.iter().any(Step::is_conclusion))?;
     for step in own.steps.iter_mut().filter(|it| it.is_conclusion()) {
         step.assumptions = run.fact_of(&step.subject).map(|theorem| {
@@ -65,16 +69,23 @@ fn confirmed(run: &Run) -> Option<Vec<ModuleProof>> {
 
 /// Adds the old proofs of the theorems that have no new one in any family. So `try` keeps a proof of liveness, and `prove`
 /// a table with open cells.
-fn carry_over(families: &mut Vec<Certificate>, mut old: Certificate, problem: &Problem) {
+fn carry_over(families: &mut Vec<Certificate>, mut old: Certificate, run: &Run) {
     let Some(earlier) = old.modules.pop() else { return };
     let proofs = || families.iter().filter_map(|it| it.modules.last());
     let is_replaced_in = |new: &ModuleProof, step: &Step| {
-        new.steps.iter().any(|it| it.is_like(step))
-            || (is_main(step) && new.conclusion(&step.subject).is_some())
+        let is_proved = |theorem: &str| new.conclusion(theorem).is_some();
+        // Only `try` makes another table of the cells that an open theorem has.
+        if step.rule == Rule::JointInduction && run.judging.is_none() {
+            return step
+                .conjuncts
+                .iter()
+                .all(|it| !matches!(&it.of, Origin::Theorem(name) if !is_proved(name)));
+        }
+        new.steps.iter().any(|it| it.is_like(step)) || (is_main(step) && is_proved(&step.subject))
     };
     let is_wanted = |step: &Step| {
         (step.assumptions.is_some() || step.rule == Rule::JointInduction)
-            && is_defined(problem, &step.subject)
+            && is_defined(&run.problem, &step.subject)
             && !proofs().any(|new| is_replaced_in(new, step))
     };
     if !earlier.steps.iter().any(is_wanted) {
@@ -84,7 +95,7 @@ fn carry_over(families: &mut Vec<Certificate>, mut old: Certificate, problem: &P
     let position = families.iter().position(|it| it.family == old.family);
     let new = position.and_then(|it| families[it].modules.last());
     let mut steps = earlier.steps.clone();
-    steps.retain(|step| !new.is_some_and(|new| is_replaced_in(new, step)));
+    steps.retain(|step| !new.is_some_and(|new| new.steps.contains(step) || is_replaced_in(new, step)));
 
     let Some(new) = position.map(|it| &mut families[it].modules) else {
         old.modules.push(earlier);

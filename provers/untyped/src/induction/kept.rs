@@ -99,8 +99,8 @@ impl KeptProofs<'_> {
     }
 }
 
-/// The proof of a theorem, if the kernel has confirmed it as it is written, from facts that it may use. It counts the module's assumptions as used if a
-/// step before its last one cites them.
+/// The proof of a theorem, if the kernel has confirmed it as it is written, from facts that it may use. It counts the
+/// module's assumptions as used if its own steps or earlier ones cite them.
 fn proof(
     problem: &Problem,
     ledger: &Ledger,
