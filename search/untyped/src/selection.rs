@@ -148,7 +148,8 @@ const GUIDED_TYPES: Stage = Stage {
 };
 const GUIDED_STATED: Stage =
     Stage { selection: Selection::Stated, hides_arithmetic: true, rlimit: 1_500_000, ..GUIDED_TYPES };
-const GUIDED_FEW: Stage = Stage { selection: Selection::Support, hides_arithmetic: true, ..GUIDED_TYPES };
+const GUIDED_SUPPORT: Stage = Stage { selection: Selection::Support, rlimit: 1_500_000, ..GUIDED_TYPES };
+const GUIDED_FEW: Stage = Stage { hides_arithmetic: true, rlimit: 600_000, ..GUIDED_SUPPORT };
 const GUIDED_LEAN: Stage = Stage { is_lean: true, rlimit: 1_500_000, ..GUIDED_FEW };
 const GUIDED_ALL: Stage = Stage { selection: Selection::All, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_LONGER: Stage = Stage { rlimit: 10_000_000, ..GUIDED_STATED };
@@ -182,7 +183,10 @@ const OF_COMPLETE: &[Stage] = &[
     ALL,
     GUIDED_LEAN,
     GUIDED_STATED,
+    GUIDED_SUPPORT,
     SHALLOW_LONGER,
+    GUIDED_ALL,
+    DEEP,
     UNSIMPLIFIED,
     GUIDED_LONGER,
 ];
